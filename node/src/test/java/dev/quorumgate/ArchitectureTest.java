@@ -141,7 +141,8 @@ class ArchitectureTest {
     void onlyTheExecutorsUseADelta() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ours("state.apply", "state.delta", "state.entry", "state.exports"))
+                .resideOutsideOfPackages(
+                        ours("state.apply", "state.delta", "state.entry", "state.exports", "state.restore"))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(ours("state.delta")))
                 .check(CLASSES);

@@ -11,6 +11,7 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.gateway.rules.Expirer;
+import dev.quorumgate.gateway.rules.LevelRecounter;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 public final class LeaderTasks {
     private LeaderTasks() {}
 
-    /** Runs the {@link Expirer}, the {@link RunPruner} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
+    /** Runs the {@link Expirer}, the {@link RunPruner}, the {@link LevelRecounter} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
     public static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Client leader = Client.operator(new Actor("(leader)", node.id().name()));
         CommandLog counting =
@@ -40,6 +41,8 @@ public final class LeaderTasks {
         thread.every(Expirer.PAUSE_MILLIS, new EmptyLabelMerger(node::latest, append, () -> leads(node))::run);
         RunPruner pruner = new RunPruner(node::latest, append, () -> leads(node));
         thread.every(RunPruner.PAUSE_MILLIS, () -> pruner.run(Instant.now()));
+        LevelRecounter recounter = new LevelRecounter(node::latest, append, () -> leads(node));
+        thread.every(LevelRecounter.PAUSE_MILLIS, () -> recounter.run(Instant.now()));
         return thread;
     }
 

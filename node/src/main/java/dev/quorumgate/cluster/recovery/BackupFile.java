@@ -75,25 +75,21 @@ public final class BackupFile {
         }
     }
 
-    /**
-     * What a backup has besides its groups.
-     *
-     * @param rules their text; empty if there are none
-     */
-    public record Outline(BackupManifest manifest, String rules) {}
+    /** What a backup has besides its stored groups. */
+    public record Outline(BackupManifest manifest, StoreLoader.Rest rest) {}
 
     /** Reads the groups with one of them in memory at a time. Damage may be reported after some were taken. */
     public static Outline readGroups(Path file, Consumer<Group> taker) throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             BackupManifest manifest = reader.manifest();
             long[] groups = {0};
-            String rules = StoreLoader.readGroups(
+            StoreLoader.Rest rest = StoreLoader.readGroups(
                     "the store in '" + file + "'",
                     manifest.clusterId(),
                     new Cursor(reader),
                     taker.andThen(group -> groups[0]++));
             requireEqual("number of groups", manifest.groups(), groups[0]);
-            return new Outline(manifest, rules);
+            return new Outline(manifest, rest);
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * The result of restoring what a {@link TrashQuery} has found.
  *
- * @param pushedAgain number of groups that were left out, because they have a newer push
+ * @param pushedAgain number of groups that were left out, because newer pushes have replaced all of them
  * @param seriesSkipped number of series in the deletions that were refused, and stay in the trash
  * @param seriesReason why the first of these deletions was refused; empty if there is none
  * @param seriesPushedAgain number of series that were not restored, because a newer push has replaced their metric

@@ -262,11 +262,13 @@ public final class PushService {
      * Adds an OTLP export to the totals. Points that cannot be stored are part of the result. The future fails with {@link RequestException} if
      * the request is refused as a whole, or has to be repeated.
      */
-    public CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
-        return refusals.recordExport(client, storeAll(client, encoding, body));
+    public CompletableFuture<ExportResult> export(
+            Client client, OtlpEncoding encoding, String userAgent, RawBody body) {
+        return refusals.recordExport(client, storeAll(client, encoding, userAgent, body));
     }
 
-    private CompletableFuture<ExportResult> storeAll(Client client, OtlpEncoding encoding, RawBody body) {
+    private CompletableFuture<ExportResult> storeAll(
+            Client client, OtlpEncoding encoding, String userAgent, RawBody body) {
         ParseLimits.Usage usage = limits.usageOf(client);
         return Access.current(
                         reader,
@@ -290,11 +292,11 @@ public final class PushService {
     }
 
     private List<ResourceExport> resources(
-            Client client, OtlpEncoding encoding, PushBody body, ParseLimits.Usage usage) {
+            Client client, OtlpEncoding encoding, String userAgent, PushBody body, ParseLimits.Usage usage) {
         usage.takeBody(body.length()); // again, because the messages of the request take as much as its metrics
         List<ResourceExport> resources = new ArrayList<>();
         try {
-            for (ExportedResource resource : encoding.read(body.stream())) {
+            for (ExportedResource resource : encoding.read(body.stream(), userAgent)) {
                 resources.add(new ResourceExport(
                         resource,
                         resources.size(),

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.query;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.TooMuchToMatchException;
@@ -74,7 +75,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
      * The result of a query.
      *
      * @param deletions the latest first
-     * @param pushedAgain number of selected groups that are left out, because they have a newer push
+     * @param pushedAgain number of selected groups that are left out, because newer pushes have replaced all of them
      * @param seriesDeletions the latest first
      */
     public record Found(List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions) {
@@ -100,7 +101,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
                     continue;
                 }
                 Group present = view.byKey().get(group.key());
-                if (present != null && present.wasPushed()) {
+                if (present != null && isPushedAgain(view, group, present)) {
                     pushedAgain++;
                 } else {
                     byId.computeIfAbsent(
@@ -121,6 +122,13 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
         }
         Collections.reverse(series);
         return new Found(List.copyOf(byId.values()), pushedAgain, series);
+    }
+
+    /** During an upgrade from log format 8, a restore still skips each group that has a newer push. */
+    private static boolean isPushedAgain(Groups view, DeletedGroup deleted, Group present) {
+        return view.format() < LogFormat.CHECKS
+                ? present.wasPushed()
+                : deleted.isReplacedBy(present, present.isSum(view.rules().document()));
     }
 
     private boolean isCandidate(DeletedGroup group, long nowNanos) {

@@ -11,6 +11,8 @@ import java.util.Set;
  * @param attributes for each of them, 16 bits of the hash of its key and 16 of that of its value; sorted
  * @param name the hash of its instance id and its process id; 0 if it has neither
  * @param host the attribute {@code host.name}; it may be empty
+ * @param parent the entry of {@code attributes} for the process id of its parent; 0 if it names none
+ * @param content the hash of an export with deltas that another process may send too; otherwise 0
  * @param startNanos the earliest start of its cumulative points, or else of its deltas; otherwise {@code timeNanos}
  * @param timeNanos the latest time of its points
  */
@@ -20,6 +22,8 @@ public record ExportingProcess(
         List<Integer> attributes,
         long name,
         String host,
+        int parent,
+        long content,
         long startNanos,
         long timeNanos,
         Set<Trait> traits,
@@ -46,7 +50,7 @@ public record ExportingProcess(
         CUMULATIVE,
         /** Its clock is so fine that only forks and the resources of one collector share a start. */
         NANOSECONDS,
-        /** A point whose start equals its time has an unknown start. With a coarse clock, it may just be young. */
+        /** A point whose start equals its time has an unknown start. From an SDK with a coarse clock, it may just be young. */
         MARKS_UNKNOWN_STARTS
     }
 
@@ -61,7 +65,8 @@ public record ExportingProcess(
     public ExportingProcess asSibling() {
         Set<Trait> more = EnumSet.of(Trait.SIBLING);
         more.addAll(traits);
-        return new ExportingProcess(keys, resource, attributes, name, host, startNanos, timeNanos, more, warnings);
+        return new ExportingProcess(
+                keys, resource, attributes, name, host, parent, content, startNanos, timeNanos, more, warnings);
     }
 
     public ExportingProcess with(List<Warning> more) {
@@ -71,6 +76,8 @@ public record ExportingProcess(
                 attributes,
                 name,
                 host,
+                parent,
+                content,
                 startNanos,
                 timeNanos,
                 traits,

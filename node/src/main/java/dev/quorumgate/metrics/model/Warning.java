@@ -18,7 +18,7 @@ public record Warning(Kind kind, String subject) {
     /** The log and the store have these names. */
     public enum Kind {
         AMBIGUOUS(
-                "this process cannot be distinguished from others, so its sums may be wrong after a retry or a simultaneous start; give each process its own service.instance.id, such as a UUID"),
+                "this process cannot be distinguished from others, so its sums may be wrong after a retry or a simultaneous start; give each process its own service.instance.id, such as a UUID, or name the metric in the rule key levels if only its last value counts"),
         FORKED(
                 "a forked process has inherited this value, so it counts from the last one of its parent; create the MeterProvider after the fork, or flush before it and send deltas"),
         FELL(
@@ -35,11 +35,19 @@ public record Warning(Kind kind, String subject) {
         SAME_SERIES(
                 "several points become one series, which has only one value; give the instruments different names or attributes"),
         LEVEL_FELL(
-                "this counter is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set levels in a rule"),
+                "this metric is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set levels in a rule"),
         TOO_MANY_LEVELS(
                 "too many processes have a level, so the sum lacks the oldest ones; split the job with resource_labels"),
         INVALID("correct the program"),
-        SETTINGS("the run counts, and the settings of the job stay as they were");
+        SETTINGS("the run counts, and the settings of the job stay as they were"),
+        SHARED_START(
+                "another process has the same start, as after a fork, so a value that this one has inherited counts again; create the MeterProvider after the fork, or flush before it and send deltas"),
+        MOVING_START(
+                "the start of this cumulative value moves, so each export adds all of it; if it does not begin again from zero, name the metric in the rule key levels"),
+        DEFAULT_LEVEL(
+                "by the default levels: ['system_*'], this metric keeps its last value; to add it up, rename it, or set the rule key levels"),
+        NO_QUANTILES(
+                "an OTLP sender has this name as a histogram, so only _count and _sum of this summary are kept; rename one of the two");
 
         private final String text;
 

@@ -24,6 +24,21 @@ public final class Distributions {
         return false;
     }
 
+    /** Returns whether a series of a summary would lose quantiles as a histogram. */
+    public static boolean hasQuantiles(MetricFamily family) throws NotAddableException {
+        for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
+            if (Amounts.value(series).getSummary().getQuantileCount() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the type that {@link #asTheOther} gives a summary or a histogram. */
+    public static MetricType otherType(MetricType type) {
+        return type == MetricType.SUMMARY ? MetricType.HISTOGRAM : MetricType.SUMMARY;
+    }
+
     /** Returns a summary as a histogram, and a histogram as a summary. */
     public static MetricFamily asTheOther(MetricFamily family) throws NotAddableException {
         boolean isSummary = family.type() == MetricType.SUMMARY;
@@ -39,8 +54,7 @@ public final class Distributions {
             }
         }
         FamilyMetadata old = family.metadata();
-        return other.build(new FamilyMetadata(
-                old.name(), isSummary ? MetricType.HISTOGRAM : MetricType.SUMMARY, old.help(), old.unit()));
+        return other.build(new FamilyMetadata(old.name(), otherType(old.type()), old.help(), old.unit()));
     }
 
     private static Metric histogram(Summary summary) {
@@ -55,10 +69,11 @@ public final class Distributions {
     }
 
     private static Metric summary(Histogram histogram) {
-        return Metric.newBuilder()
-                .setSummary(Summary.newBuilder()
-                        .setSampleCount(histogram.getSampleCount())
-                        .setSampleSum(histogram.getSampleSum()))
-                .build();
+        Summary.Builder summary =
+                Summary.newBuilder().setSampleCount(histogram.getSampleCount()).setSampleSum(histogram.getSampleSum());
+        if (histogram.hasCreatedTimestamp()) {
+            summary.setCreatedTimestamp(histogram.getCreatedTimestamp());
+        }
+        return Metric.newBuilder().setSummary(summary).build();
     }
 }

@@ -1,11 +1,14 @@
 package dev.quorumgate.metrics.sum;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Counter;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.Summary;
+import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** Finds what the cumulative value of one sender has gained since an earlier one. Counts are whole numbers, as in OTLP. */
 public final class Gains {
@@ -14,6 +17,10 @@ public final class Gains {
     /** Returns whether a value is ahead of another one of its stream. Times cannot decide that, because two exports can have the same. */
     public static boolean isAhead(Metric value, Metric other) {
         return progress(value) > progress(other);
+    }
+
+    public static boolean hasCounted(Metric value) {
+        return progress(value) > 0;
     }
 
     private static double progress(Metric value) {
@@ -72,6 +79,18 @@ public final class Gains {
                     .forEach(bucket -> bucket.clearUpperBound().clearExemplar());
         }
         return kept.build();
+    }
+
+    /** Returns the cumulative value after a delta. */
+    public static Metric plus(MetricType type, Optional<Metric> earlier, Metric delta, LongConsumer work)
+            throws NotAddableException {
+        Leniency leniency = new Leniency(false, kind -> {}, work);
+        Metric.Builder sum = new SeriesSum(type, GaugeMode.SUM, Increment.Origin.EXPORT, 0, Optional.of(leniency))
+                .add(earlier, delta).toBuilder();
+        if (sum.hasCounter()) {
+            sum.getCounterBuilder().clearCreatedTimestamp();
+        }
+        return sum.build();
     }
 
     /** Returns the difference, with the exemplars of the values that have increased. */

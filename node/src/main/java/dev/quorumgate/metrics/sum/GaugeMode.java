@@ -7,17 +7,23 @@ public enum GaugeMode {
     LAST,
     SUM,
     MAX,
-    MIN;
+    MIN,
+    /** Like {@link #LAST}, and the series that a push lacks are removed. */
+    REPLACE;
 
     /** Returns whether metrics of this type are added up, whatever their mode is. */
     public static boolean isIgnoredFor(MetricType type) {
         return type == MetricType.COUNTER || type == MetricType.HISTOGRAM || type == MetricType.SUMMARY;
     }
 
+    public boolean keepsLastValue() {
+        return this == LAST || this == REPLACE;
+    }
+
     /** Like PromQL, the maximum and the minimum ignore NaN. */
     double combine(double stored, double pushed) {
         return switch (this) {
-            case LAST -> pushed;
+            case LAST, REPLACE -> pushed;
             case SUM -> stored + pushed;
             case MAX -> Double.isNaN(stored) || pushed > stored ? pushed : stored;
             case MIN -> Double.isNaN(stored) || pushed < stored ? pushed : stored;

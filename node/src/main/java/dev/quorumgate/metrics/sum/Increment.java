@@ -27,7 +27,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         PUSH,
         /** From OTLP. A process with few observations has the highest resolution, so the total of many limits its own. */
         EXPORT,
-        /** A counter from OTLP that is older than its process. It replaces the stored one. */
+        /** A value from OTLP that is older than its process. It replaces the stored one. */
         LEVEL,
         /** See {@link LegacySums}. */
         LEGACY_PUSH,
@@ -68,6 +68,11 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         return total != null
                 ? total
                 : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos, leniency), work);
+    }
+
+    /** Returns whether the stored series that this lacks are to be removed. */
+    public boolean replacesAll(MetricFamily stored) {
+        return mode == GaugeMode.REPLACE && !GaugeMode.isIgnoredFor(family.type()) && !isCounter(stored);
     }
 
     /** Without a stated type, the naming convention decides. */

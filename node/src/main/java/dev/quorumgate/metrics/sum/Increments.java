@@ -131,7 +131,7 @@ public final class Increments {
         }
         if (!parts.areDistribution()) {
             String name = each.get(0).family().name();
-            if (each.get(0).mode() == GaugeMode.LAST
+            if (each.get(0).mode().keepsLastValue()
                     && storedTypes.apply(name).orElse(MetricType.UNTYPED) == MetricType.UNTYPED) {
                 note(
                         name,

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Combines the totals of a backup with the present ones. A total that was created after the backup has none of its counts, so they are
+ * Combines the totals of a backup or of a deletion with the present ones. A total that was created later has none of their counts, so they are
  * added. The sum gets the creation time of the saved total, so they are never added again, from this backup or from another one.
  *
  * @param changed the series that are to be written
@@ -19,19 +19,35 @@ import java.util.concurrent.TimeUnit;
  */
 public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAdded, boolean hasKept) {
     /**
+     * How the saved totals relate to the present ones.
+     *
+     * @param wasDeleted whether they were deleted at that time. A present total then has their counts only if an import has brought it back
+     * @param isPushedSince whether the present family was pushed later than the saved one
+     */
+    public record Age(long savedAtNanos, boolean wasDeleted, boolean isPushedSince) {
+        private boolean hasBegunAgain(Metric before, Metric since, boolean isAddedGauge) {
+            long created = createdNanos(since);
+            if (!wasDeleted) {
+                return created > Math.max(savedAtNanos, createdNanos(before));
+            }
+            return created == 0 ? isAddedGauge : created != createdNanos(before) || created >= savedAtNanos;
+        }
+    }
+
+    /**
      * Combines two families of the same type.
      *
      * @param present only series that {@code saved} has too
-     * @param isPushedSince whether the present family was pushed later than the saved one
      */
-    public static SavedTotals combine(
-            MetricFamily saved, MetricFamily present, GaugeMode mode, long savedAtNanos, boolean isPushedSince)
+    public static SavedTotals combine(MetricFamily saved, MetricFamily present, GaugeMode mode, Age age)
             throws NotAddableException {
+        boolean isPushedSince = age.isPushedSince;
+        boolean isAddedGauge = mode == GaugeMode.SUM && !GaugeMode.isIgnoredFor(saved.type());
         SeriesSum sum = new SeriesSum(
                 saved.type(),
                 mode,
                 Increment.Origin.PUSH,
-                savedAtNanos,
+                age.savedAtNanos,
                 Optional.of(new Leniency(false, kind -> {}, steps -> {})));
         boolean isExtreme = saved.type().isPlain()
                 && !GaugeMode.isIgnoredFor(saved.type())
@@ -51,14 +67,17 @@ public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAd
             Metric before = Amounts.value(old);
             Metric since = Amounts.value(now);
             hasNow = now.nextMetric();
-            boolean hasBegunAgain = createdNanos(since) > Math.max(savedAtNanos, createdNanos(before));
+            boolean hasBegunAgain = age.hasBegunAgain(before, since, isAddedGauge);
             // A total can grow without a later push time, as by an import or while the time of the log stands still.
             boolean isOutdated =
                     !isPushedSince && createdNanos(since) == createdNanos(before) && count(since) <= count(before);
             Metric next = isOutdated ? before : since;
             if (hasBegunAgain || isExtreme) {
                 try {
-                    next = sum.add(Optional.of(before), since);
+                    // Deletions can be undone in any order, and the sum keeps the creation time of its first term.
+                    next = hasBegunAgain && createdNanos(since) < createdNanos(before)
+                            ? sum.add(Optional.of(since), before)
+                            : sum.add(Optional.of(before), since);
                 } catch (NotAddableException e) {
                     throw e.about(saved.name() + Label.format(old.labels()));
                 }
@@ -72,6 +91,12 @@ public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAd
             }
         }
         return new SavedTotals(changed.build(present.metadata()), hasStored, hasAdded, hasKept);
+    }
+
+    /** Returns whether the first series of a family has a creation time. A total has one, and a level has none. */
+    public static boolean hasCreationTime(MetricFamily family) throws NotAddableException {
+        MetricCursor first = family.cursor();
+        return first.nextMetric() && createdNanos(Amounts.value(first)) != 0;
     }
 
     /** Returns the value of a counter, or the number of observations; 0 for a gauge. */

@@ -23,9 +23,12 @@ record SeriesSum(
     Metric add(Optional<Metric> stored, Metric pushed) throws NotAddableException {
         if (stored.isPresent()
                 && origin == Increment.Origin.TOTALS
-                && mode == GaugeMode.LAST
+                && mode.keepsLastValue()
                 && !GaugeMode.isIgnoredFor(type)) {
             return stored.get();
+        }
+        if (origin == Increment.Origin.LEVEL && type.hasSumAndCount()) {
+            return level(stored, pushed);
         }
         Metric.Builder total = Metric.newBuilder();
         switch (type) {
@@ -50,6 +53,21 @@ record SeriesSum(
                                 pushed.getUntyped().getValue()));
         }
         return total.build();
+    }
+
+    /** Like a counter that is a level, it has no creation time. */
+    private Metric level(Optional<Metric> stored, Metric pushed) throws NotAddableException {
+        if (stored.filter(old -> Gains.isAhead(old, pushed)).isPresent()) {
+            leniency.ifPresent(lenient -> lenient.warnings().accept(Warning.Kind.LEVEL_FELL));
+        }
+        return type == MetricType.SUMMARY
+                ? Metric.newBuilder()
+                        .setSummary(
+                                summary(Optional.empty(), pushed.getSummary()).clearCreatedTimestamp())
+                        .build()
+                : Metric.newBuilder()
+                        .setHistogram(buckets(Optional.empty(), pushed.getHistogram()))
+                        .build();
     }
 
     private double gauge(Optional<Double> stored, double pushed) throws NotAddableException {

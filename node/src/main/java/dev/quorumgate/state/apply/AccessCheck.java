@@ -74,7 +74,7 @@ record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<
     public Optional<String> changeSeries(Command.ChangeSeries change) {
         return change.action() == Command.SeriesAction.DELETE
                 ? client.denial(Right.DELETE, change.key())
-                : Optional.of("only the leader expires and merges series");
+                : Optional.of("only the leader expires, merges and recounts series");
     }
 
     @Override

@@ -5,6 +5,10 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.exports.ExportExecutor;
+import dev.quorumgate.state.restore.BackupImportExecutor;
+import dev.quorumgate.state.restore.Format8Restore;
+import dev.quorumgate.state.restore.Format8SeriesRestore;
+import dev.quorumgate.state.restore.UndoExecutor;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.Backlog;
@@ -101,7 +105,9 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.C
 
     @Override
     public Outcome restore(Command.Restore restore) {
-        return new RestoreExecutor(entry, caller, restore).apply();
+        return entry.format().mergesOnUndo()
+                ? new UndoExecutor(entry, caller).groups(restore)
+                : new Format8Restore(entry, caller, restore).apply();
     }
 
     @Override
@@ -111,7 +117,9 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.C
 
     @Override
     public Outcome restoreSeries(Command.RestoreSeries restore) {
-        return new SeriesRestoreExecutor(entry, caller, restore).apply();
+        return entry.format().mergesOnUndo()
+                ? new UndoExecutor(entry, caller).series(restore)
+                : new Format8SeriesRestore(entry, caller, restore).apply();
     }
 
     @Override

@@ -13,6 +13,8 @@ import dev.quorumgate.state.view.DeletedGroup.Place;
 import dev.quorumgate.state.view.DeletedGroup.Remains;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -56,18 +58,60 @@ record DeletedRuns(EntryContext entry) {
         }
     }
 
-    /** Any other deletion that leaves a job no stored group is meant for the gone groups that it selects, too. */
-    void deleted(GroupingKey key, Predicate<GroupingKey> isSelected, Permissions client) {
+    /**
+     * Any other deletion that leaves a job no stored group is meant for the gone groups that it selects, too.
+     *
+     * @param deletion the id under which they go to the trash
+     */
+    void deleted(GroupingKey key, Predicate<GroupingKey> isSelected, Permissions client, long deletion) {
         HistoryDelta history = entry.history();
         history.forgetGone(key);
         if (!Groups.hasJob(entry.groups().byKey(), key.job())) {
             for (Group gone : history.deletableGone(key.job(), client)) {
                 if (!entry.format().keepsAllGoneGroups() || isSelected.test(gone.key())) {
+                    keepInTrash(gone, deletion);
                     history.forgetGone(gone.key());
                 }
             }
         }
         endSettingsOfEmptyJob(key.job());
+    }
+
+    /** Forgets all that lets a job exist without groups. The trash keeps the checks and the settings for an undo. */
+    void wiped(long deletion) {
+        HistoryDelta history = entry.history();
+        if (!entry.format().mergesOnUndo()) {
+            history.wipe();
+            return;
+        }
+        history.gone().byKey().forEachEntry((key, gone) -> keepInTrash(gone, deletion));
+        List<Ledger.Description> ofStoredJobs = new ArrayList<>();
+        history.ledgers()
+                .byJob()
+                .forEachEntry((job, ledger) -> ledger.description().ifPresent(settings -> {
+                    if (Groups.hasJob(entry.groups().byKey(), job)) {
+                        ofStoredJobs.add(settings);
+                    } else {
+                        moveToTrash(settings.key(), deletion);
+                    }
+                }));
+        history.wipe();
+        // These go with the groups of their jobs, which may take several entries.
+        ofStoredJobs.forEach(
+                settings -> history.changeLedger(settings.key().job(), ledger -> ledger.with(Optional.of(settings))));
+    }
+
+    private void keepInTrash(Group gone, long deletion) {
+        if (entry.format().mergesOnUndo() && gone.isCheck()) {
+            moveToTrash(gone.key(), deletion);
+        }
+    }
+
+    private void moveToTrash(GroupingKey key, long deletion) {
+        Retired retired = retiring(key, null);
+        if (retired != null) {
+            entry.trash().add(retired.group(), retired.remains(), deletion);
+        }
     }
 
     /** Forgets what the trash has taken over. The settings of the whole job end only with a key that can bring them back. */
@@ -83,15 +127,10 @@ record DeletedRuns(EntryContext entry) {
         boolean[] found = {Groups.hasJob(entry.groups().byKey(), job)};
         entry.history().gone().byKey().visitFrom(GroupingKey.ofJob(job), (key, gone) -> {
             entry.work().spendExcused(1, 0);
-            found[0] |= key.job().equals(job) && isCheck(gone);
+            found[0] |= key.job().equals(job) && gone.isCheck();
             return !found[0] && key.job().equals(job);
         });
         return found[0];
-    }
-
-    /** The settings of a whole job do not expect each group that has deleted itself. */
-    private static boolean isCheck(Group gone) {
-        return gone.isExpired() || gone.runs().stated().isPresent();
     }
 
     private void endSettingsOfEmptyJob(String job) {
@@ -130,7 +169,7 @@ record DeletedRuns(EntryContext entry) {
                 .of(key.job())
                 .description()
                 .filter(known -> stored != null
-                        || (gone != null && isCheck(gone))
+                        || (gone != null && gone.isCheck())
                         || known.key().equals(key));
         if (stored == null && gone == null) {
             return refusal.isEmpty() && ofJob.isEmpty()
@@ -181,24 +220,5 @@ record DeletedRuns(EntryContext entry) {
         return ofJob.isPresent() && entry.format().keepsSettingsInGroups()
                 ? new Remains(Place.STORED, Optional.empty(), ofJob)
                 : Remains.NONE;
-    }
-
-    /** Puts back all but a stored group. A later refusal stays. */
-    void restored(Group group, Remains remains) {
-        HistoryDelta history = entry.history();
-
-        switch (remains.place()) {
-            case EXPIRED -> history.keepRuns(group.toBuilder().expired().build());
-            case DELETED -> history.keepRuns(group);
-            case STORED, NOWHERE -> {}
-        }
-        remains.refusal()
-                .filter(any -> history.refusals().byKey().get(group.key()) == null)
-                .ifPresent(history::refused);
-        if (remains.settingsOfJob().isPresent()) {
-            history.changeLedger(
-                    group.key().job(),
-                    ledger -> ledger.with(ledger.description().or(remains::settingsOfJob)));
-        }
     }
 }

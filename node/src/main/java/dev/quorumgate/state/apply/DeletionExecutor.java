@@ -97,7 +97,7 @@ final class DeletionExecutor {
 
     Outcome wipe() {
         if (entry.format().deletesInSteps()) {
-            entry.history().wipe();
+            runs.wiped(result.id());
             return begin(GroupSelector.ALL, Permissions.ALL, caller.sequence());
         }
         List<Group> all = new ArrayList<>(delta.byKey().size());
@@ -192,7 +192,10 @@ final class DeletionExecutor {
                             if (client.may(Right.DELETE, group.key())) {
                                 remove(group);
                                 runs.deleted(
-                                        group.key(), key -> delta.matching().matches(deletion.selector(), key), client);
+                                        group.key(),
+                                        key -> delta.matching().matches(deletion.selector(), key),
+                                        client,
+                                        result.id());
                             }
                         });
         makeRoomInTrash(deletion.soFar().deletedGroups());
@@ -249,7 +252,7 @@ final class DeletionExecutor {
         Group group = delta.group(key);
         if (group != null && group.pushSequence() <= result.id()) {
             remove(group);
-            runs.deleted(key, any -> true, caller.rights());
+            runs.deleted(key, any -> true, caller.rights(), result.id());
         }
     }
 

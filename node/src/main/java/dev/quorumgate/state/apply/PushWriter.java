@@ -70,19 +70,31 @@ final class PushWriter {
             if (!changed.isEmpty()) {
                 entry.work().beginFurtherGroup();
             }
-            if (aggregation.isPresent()) {
-                hasAdded = true;
-                return entry.format().addsBySeries()
-                        ? add(push, aggregation.get(), sequence)
-                        : addAsInFormat6(push, aggregation.get(), sequence);
+            SharedNames names = new SharedNames(entry, sequence);
+            Refusal refusal = write(names.fit(push), aggregation, sequence);
+            if (refusal == null && !names.warnings().isEmpty()) {
+                hint = hint.or(() ->
+                        Optional.of(new Hint.Treatment(names.warnings().get(0).text())));
+                entry.runs().warned(changedBy(changed.size() - 1), names.warnings());
             }
-            changed.add(push.key());
-            return new PushTransaction(entry, push, sequence).apply();
+            return refusal;
         } catch (NotAddableException e) {
             return Refusal.because(e);
         } catch (EntryWork.ExceededException e) {
             return Refusal.because(e, entry.work());
         }
+    }
+
+    private @Nullable Refusal write(Command.Push push, Optional<Aggregation> aggregation, long sequence)
+            throws NotAddableException {
+        if (aggregation.isPresent()) {
+            hasAdded = true;
+            return entry.format().addsBySeries()
+                    ? add(push, aggregation.get(), sequence)
+                    : addAsInFormat6(push, aggregation.get(), sequence);
+        }
+        changed.add(push.key());
+        return new PushTransaction(entry, push, sequence).apply();
     }
 
     /** A push replaces the totals of exports, unless it is an import that is meant to add to them. */

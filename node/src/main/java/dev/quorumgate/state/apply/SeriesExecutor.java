@@ -15,6 +15,7 @@ import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
+import dev.quorumgate.state.exports.LevelRecount;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.series.SeriesTree;
@@ -34,7 +35,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes, expires and merges single series of a group, until the command has to pause. The times of the group stay as they are. For one use. */
+/** Deletes, expires, merges and recounts single series of a group, until the command has to pause. The times of the group stay as they are. For one use. */
 final class SeriesExecutor {
     private final EntryContext entry;
     private final Caller caller;
@@ -93,6 +94,16 @@ final class SeriesExecutor {
                 delta.aggregationOf(key)
                         .map(aggregation -> merge(stored, chosen, aggregation.keepingLabels()))
                         .orElse(null);
+            case RECOUNT -> {
+                if (stored.metadata().type() == MetricType.GAUGE) {
+                    delta.write(
+                            group(),
+                            List.of(new LevelRecount(entry, key).of(stored, chosen)),
+                            List.of(),
+                            caller.sequence());
+                }
+                yield null;
+            }
         };
     }
 

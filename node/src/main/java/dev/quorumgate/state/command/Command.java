@@ -399,7 +399,7 @@ public sealed interface Command {
         }
     }
 
-    /** Brings groups back from the {@code Trash}. It skips those that were pushed again, and those that would be refused as a {@link Push}. */
+    /** Brings groups back from the {@code Trash}. It skips those that later pushes have replaced, and those that would be refused as a {@link Push}. */
     record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ForKeys {
         public Restore {
             keys = List.copyOf(keys);
@@ -428,7 +428,9 @@ public sealed interface Command {
         /** Those that are due are removed. */
         EXPIRE,
         /** They are added to the totals that have their labels without the empty ones. */
-        MERGE
+        MERGE,
+        /** They are sums of levels, and lose the parts of processes that have fallen silent. */
+        RECOUNT
     }
 
     /**

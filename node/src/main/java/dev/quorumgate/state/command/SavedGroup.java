@@ -1,7 +1,9 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.state.rules.JobSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What a backup has of a group besides its pushed metrics. Times are Unix nanoseconds.
@@ -13,6 +15,9 @@ import java.util.Map;
  * @param output of the last failed run
  * @param replacedBy the host of the last PUT; empty if there was none
  * @param oldestPushNanos the time of the oldest pushed family of the whole group
+ * @param isGone whether the group had expired or deleted itself, and only its runs were left
+ * @param stated the settings of its pings
+ * @param settingsOfJob those that format 8 has stored for the whole job
  */
 public record SavedGroup(
         long savedAtNanos,
@@ -26,8 +31,25 @@ public record SavedGroup(
         long oldestPushNanos,
         boolean isExpired,
         boolean hasExports,
-        boolean isRenamed) {
+        boolean isRenamed,
+        boolean isGone,
+        Optional<SavedSettings> stated,
+        Optional<SavedSettings> settingsOfJob,
+        Optional<SavedPace> pace) {
     /** The fields of a {@code Run}, with the code of its kind. */
     public record SavedRun(
-            int kind, long timeNanos, long startNanos, long id, double value, String detail, String source) {}
+            int kind,
+            long timeNanos,
+            long startNanos,
+            long id,
+            double value,
+            String detail,
+            String source,
+            String host) {}
+
+    /** The fields of {@code StatedSettings}. */
+    public record SavedSettings(JobSettings settings, String source, long sinceNanos, long latestNanos) {}
+
+    /** The fields of a {@code Pace}. */
+    public record SavedPace(long firstNanos, long lastNanos, int pauseSeconds, int earlierPauseSeconds) {}
 }

@@ -105,7 +105,7 @@ public final class SendersDelta {
                         history.senders().forgottenUntil(share))) {
             remember(stream, value);
         }
-        forgottenInAttempt += Gains.isAhead(value, Metric.getDefaultInstance()) ? 1 : 0;
+        forgottenInAttempt += Gains.hasCounted(value) ? 1 : 0;
         return true;
     }
 
@@ -177,8 +177,13 @@ public final class SendersDelta {
         forgottenInAttempt = 0;
     }
 
-    /** Remembers the stored values and the id of the export, and forgets other senders to make room. */
-    public void finish(Command.Export export) {
+    /**
+     * Remembers the stored values, and forgets other senders to make room.
+     *
+     * @param exportId see {@link Command.Export#id}
+     * @param bytesMax see {@link Command.Export#senderBytesMax}
+     */
+    public void store(long exportId, long bytesMax) {
         Senders next = history.senders();
         long bytesBefore = next.bytes();
         for (long id : removed) {
@@ -196,11 +201,11 @@ public final class SendersDelta {
                         old.values().with(sender.stored)));
             }
         }
-        if (export.id() != 0) {
+        if (exportId != 0) {
             work.spendExcused(EntryWork.Kind.SENDERS, SENDER_STEPS, 0);
-            next = next.with(new Sender(export.id(), share, 0, timeNanos, false, StreamValues.NONE));
+            next = next.with(new Sender(exportId, share, 0, timeNanos, false, StreamValues.NONE));
         }
-        long room = Math.min(export.senderBytesMax(), history.room().senderBytes());
+        long room = Math.min(bytesMax, history.room().senderBytes());
         while (next.bytes() > Math.max(room, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
             long bytes = next.bytes();
             next = history.withoutOne(next);

@@ -118,10 +118,10 @@ public final class TrashDelta {
         return found;
     }
 
-    /** Replaces the series of a deletion by some of them. */
-    public void reduceSeries(DeletedGroup rest) {
+    /** Replaces a deleted group, or the series of a deletion, by a part of them. */
+    public void reduce(DeletedGroup rest) {
         spendOn(rest.group());
-        trash = trash.withSeries(rest);
+        trash = trash.series().get(rest.deletion()) == null ? trash.with(rest) : trash.withSeries(rest);
     }
 
     public void remove(DeletedGroup deleted) {

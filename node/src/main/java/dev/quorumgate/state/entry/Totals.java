@@ -131,9 +131,11 @@ public final class Totals {
                         this::spend));
         MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, leniency, this::spend);
         boolean isPush = stored == null || origin != Increment.Origin.TOTALS;
+        SeriesTree kept =
+                origin != Increment.Origin.TOTALS && increment.replacesAll(before) ? SeriesTree.EMPTY : series;
         return compact(new GroupFamily(
                 after.metadata(),
-                series.with(renewed(after), this::spend),
+                kept.with(renewed(after), this::spend),
                 0,
                 isPush ? timeNanos : Objects.requireNonNull(stored).pushedAtNanos(),
                 stored == null || stored.tree() == null ? 0 : stored.renewedNanos()));

@@ -92,7 +92,7 @@ final class Format7Export implements ExportAdder {
 
     @Override
     public void finish(boolean hasFailed) {
-        senders.finish(export);
+        senders.store(export.id(), export.senderBytesMax());
         Group group = Objects.requireNonNull(entry.groups().group(key));
         entry.groups().markExported(group);
         if (hasFailed) {

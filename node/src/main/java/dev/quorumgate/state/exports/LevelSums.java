@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Adds up the last levels of the processes that have exported recently. Each sum is computed anew from its parts, so that a deletion or a forgotten
@@ -46,15 +47,14 @@ record LevelSums(ProcessTables tables, long nowNanos, Consumer<Warning> warnings
     }
 
     /** Replaces these parts of a sum, drops the old ones, and returns its value. A level of zero needs no part. */
-    private byte[] sum(String name, List<Label> labels, SortedMap<Long, Double> levels) {
+    byte[] sum(String name, List<Label> labels, SortedMap<Long, Double> levels) {
         List<LevelPart> parts = new ArrayList<>();
         levels.forEach((id, level) -> {
             if (level != 0 && Double.isFinite(level)) {
                 parts.add(new LevelPart(id, nowNanos, level));
             }
         });
-        tables.parts(name, labels).stream()
-                .takeWhile(part -> nowNanos - part.timeNanos() <= RECENT_NANOS)
+        recent(tables.parts(name, labels), nowNanos)
                 .filter(part -> !levels.containsKey(part.id()))
                 .forEachOrdered(parts::add);
         if (parts.size() > PARTS_MAX) {
@@ -62,8 +62,17 @@ record LevelSums(ProcessTables tables, long nowNanos, Consumer<Warning> warnings
         }
         List<LevelPart> kept = parts.subList(0, Math.min(parts.size(), PARTS_MAX));
         tables.putParts(name, labels, kept);
+        return valueOf(kept);
+    }
+
+    static Stream<LevelPart> recent(List<LevelPart> latestFirst, long nowNanos) {
+        return latestFirst.stream().takeWhile(part -> nowNanos - part.timeNanos() <= RECENT_NANOS);
+    }
+
+    /** Returns the encoded gauge. */
+    static byte[] valueOf(List<LevelPart> parts) {
         double sum = 0;
-        for (LevelPart part : kept) {
+        for (LevelPart part : parts) {
             sum += part.level();
         }
         Metric.Builder value = Metric.newBuilder();

@@ -71,4 +71,15 @@ sealed interface Match {
                 && other != null
                 && other.timeNanos() != sent().timeNanos();
     }
+
+    /** Returns whether the export names the process id of the first known process with its start as that of its parent. */
+    default boolean namesItsParent() {
+        KnownProcess other = slots().byTime().other();
+        return other != null && sent().parent() != 0 && other.attributes().contains(sent().parent());
+    }
+
+    /** Returns whether the run has sent a later export before. */
+    default boolean isLate() {
+        return !beginsRun() && sent().timeNanos() < earlier().orElseThrow().timeNanos();
+    }
 }

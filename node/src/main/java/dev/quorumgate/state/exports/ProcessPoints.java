@@ -1,5 +1,6 @@
 package dev.quorumgate.state.exports;
 
+import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -9,7 +10,9 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Gains;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.delta.EntryFormat;
 import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.senders.KnownProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the points of an export with the earlier ones of their process. Each method takes one place for each point. For one use. */
@@ -25,24 +29,34 @@ final class ProcessPoints {
     /** A point from a clock that is further ahead does not hold later ones back. */
     private static final long AHEAD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
+    private static final long MILLISECOND = 1_000_000;
+
     private final SendersDelta senders;
     private final ProcessTables tables;
     private final Match match;
     private final KnownProcess process;
+    private final EntryFormat format;
     private final long nowNanos;
     private final Consumer<Warning> warnings;
 
-    ProcessPoints(SendersDelta senders, ProcessTables tables, Match match, long nowNanos, Consumer<Warning> warnings) {
+    /** The new stream with the latest start, and the name of its metric. It stands for all in the search for a moving start. */
+    private @Nullable PointPlace newest;
+
+    private String nameOfNewest = "";
+
+    ProcessPoints(
+            EntryContext entry, SendersDelta senders, ProcessTables tables, Match match, Consumer<Warning> warnings) {
+        this.format = entry.format();
         this.senders = senders;
         this.tables = tables;
         this.match = match;
         this.process = match.process();
-        this.nowNanos = nowNanos;
+        this.nowNanos = entry.timeNanos();
         this.warnings = warnings;
     }
 
-    /** Returns deltas as they are added. */
-    static MetricFamily deltas(MetricFamily family) {
+    /** Gives the histograms and summaries that lack a sum one of zero. */
+    static MetricFamily withSums(MetricFamily family) {
         if (!family.type().hasSumAndCount()) {
             return family;
         }
@@ -60,15 +74,18 @@ final class ProcessPoints {
     MetricFamily gains(PlacedPoints points) throws NotAddableException {
         MetricFamily.Builder gains = new MetricFamily.Builder();
         MetricCursor point = points.family().cursor();
-        Consumer<Warning.Kind> warn =
-                kind -> warnings.accept(new Warning(kind, points.family().name()));
+
         for (int i = 0; point.nextMetric(); i++) {
-            gains.add(point, gain(points.places().get(i), point.value(), warn).toByteArray());
+            gains.add(
+                    point,
+                    gain(points.places().get(i), point.value(), points.family().name())
+                            .toByteArray());
         }
         return gains.build(points.family().metadata());
     }
 
-    private Metric gain(PointPlace place, byte[] fields, Consumer<Warning.Kind> warn) throws NotAddableException {
+    private Metric gain(PointPlace place, byte[] fields, String name) throws NotAddableException {
+        Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, name));
         PointStream stream = streamOf(place);
         Metric earlier = senders.latest(stream, fields.length);
         Metric value =
@@ -79,7 +96,21 @@ final class ProcessPoints {
             }
             senders.remember(stream, value);
             Metric inherited = inherited(place, value, warn);
-            return inherited == null ? value : difference(inherited, value, warn);
+            if (inherited != null) {
+                return difference(inherited, value, warn);
+            }
+            if (Gains.hasCounted(value) && (newest == null || isNewer(place, newest))) {
+                newest = place;
+                nameOfNewest = name;
+            }
+            return value;
+        }
+        if (format.comparesExports()
+                && match.beginsRun()
+                && !process.isNamed()
+                && place.startNanos() != 0
+                && place.startNanos() % MILLISECOND == 0) {
+            warn.accept(Warning.Kind.AMBIGUOUS); // another process has begun this series in the same millisecond
         }
         if (Gains.isAhead(value, earlier)) {
             senders.remember(stream, value);
@@ -93,6 +124,29 @@ final class ProcessPoints {
         return difference(earlier, value, warn);
     }
 
+    /** Points have no order of their own, and the next export must choose the same series. */
+    private static boolean isNewer(PointPlace place, PointPlace other) {
+        return place.startNanos() != other.startNanos()
+                ? place.startNanos() > other.startNanos()
+                : place.series() < other.series();
+    }
+
+    /** Warns if the export has begun a series again that the previous one has begun too. */
+    void checkStart(String job) {
+        PointPlace place = newest;
+        if (place == null) {
+            return;
+        }
+        ExportingProcess sent = match.sent();
+        ProcessTables.Table<Long, LastStart> starts = tables.lastStarts(job, place);
+        if (starts.get(sent.resource())
+                .filter(last -> last.hasMovedTo(place, sent))
+                .isPresent()) {
+            warnings.accept(new Warning(Warning.Kind.MOVING_START, nameOfNewest));
+        }
+        starts.put(sent.resource(), new LastStart(sent.resource(), place.startNanos(), place.timeNanos()));
+    }
+
     /** A stream may be remembered from before its process was, as in format 7. */
     private PointStream streamOf(PointPlace place) {
         PointStream sent = match.sent().streamOf(place);
@@ -104,7 +158,7 @@ final class ProcessPoints {
     private @Nullable Metric inherited(PointPlace place, Metric value, Consumer<Warning.Kind> warn) {
         if (place.startNanos() == place.timeNanos()
                 && match.sent().has(Trait.MARKS_UNKNOWN_STARTS)
-                && Gains.isAhead(value, Metric.getDefaultInstance())) {
+                && Gains.hasCounted(value)) {
             warn.accept(Warning.Kind.UNKNOWN_START);
             return value;
         }
@@ -115,8 +169,20 @@ final class ProcessPoints {
             return null;
         }
         Optional<Metric> ofParent = tables.valueOf(PointStream.of(process.parent(), process.isNamed(), place));
-        ofParent.ifPresent(any -> warn.accept(Warning.Kind.FORKED));
-        return ofParent.orElse(null);
+        if (ofParent.isEmpty()) {
+            return null;
+        }
+        if (!format.needsProofOfAFork()) {
+            warn.accept(Warning.Kind.FORKED);
+            return ofParent.get();
+        }
+        // No process has less than it has inherited. So a zero on either side leaves no doubt.
+        if (!Gains.hasCounted(ofParent.get()) || !Gains.hasCounted(value)) {
+            return null;
+        }
+        boolean isProven = match.namesItsParent() && !Gains.isAhead(ofParent.get(), value);
+        warn.accept(isProven ? Warning.Kind.FORKED : Warning.Kind.SHARED_START);
+        return isProven ? ofParent.get() : null;
     }
 
     private static Metric difference(Metric earlier, Metric value, Consumer<Warning.Kind> warn)
@@ -130,6 +196,21 @@ final class ProcessPoints {
             warn.accept(Warning.Kind.FELL);
             return Gains.withoutBuckets(earlier, value);
         }
+    }
+
+    /** Returns the levels to which deltas lead: all that the run has sent for each series. */
+    PlacedPoints summed(PlacedPoints deltas, LongConsumer work) throws NotAddableException {
+        ProcessTables.Table<PointPlace, Metric> sums = tables.summedDeltas(process);
+        MetricFamily.Builder levels = new MetricFamily.Builder();
+        MetricCursor point = deltas.family().cursor();
+        for (int i = 0; point.nextMetric(); i++) {
+            PointPlace place = deltas.places().get(i);
+            Metric sum = Gains.plus(deltas.family().type(), sums.get(place), Gains.decode(point.value()), work);
+            work.accept(sum.getSerializedSize());
+            sums.put(place, sum);
+            levels.add(point, sum.toByteArray());
+        }
+        return new PlacedPoints(levels.build(deltas.family().metadata()), deltas.places());
     }
 
     /**

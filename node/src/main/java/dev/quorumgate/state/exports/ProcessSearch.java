@@ -81,7 +81,7 @@ final class ProcessSearch {
                 whole.map(KnownProcess::resource).orElse(sent.resource()),
                 whole.map(KnownProcess::isNamed).orElse(sent.has(Trait.NAMED)),
                 sent.name(),
-                forkedFrom().map(KnownProcess::resource).orElse(0L),
+                relative().map(KnownProcess::resource).orElse(0L),
                 sent.has(Trait.CUMULATIVE) ? tables.forgottenNanos(byTime) : 0,
                 sequence,
                 hasAge && age > 0 && age <= FIRST_EXPORT_NANOS_MAX ? nowNanos - age : nowNanos,
@@ -92,7 +92,7 @@ final class ProcessSearch {
                 .orElseGet(() -> new Match.NewProcess(slots, process));
     }
 
-    private Optional<KnownProcess> forkedFrom() {
-        return Optional.ofNullable(slots.byTime().other()).filter(known -> known.isParentOf(sent));
+    private Optional<KnownProcess> relative() {
+        return Optional.ofNullable(slots.byTime().other()).filter(known -> known.isRelativeOf(sent));
     }
 }

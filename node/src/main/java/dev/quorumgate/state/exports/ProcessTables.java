@@ -1,6 +1,7 @@
 package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.ExportingProcess;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PointPlace;
@@ -10,6 +11,7 @@ import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.senders.KnownProcess;
+import dev.quorumgate.state.senders.Senders;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,6 +28,12 @@ final class ProcessTables {
 
     /** Distinguishes the levels of a process from its other rows. */
     private static final long LEVELS = 1;
+
+    private static final long GAUGES = 2;
+    private static final long STARTS = 3;
+
+    /** The resources that send one series share this many places, so that a busy job needs no row for each of its processes. */
+    private static final int START_PLACES = 256;
 
     private final SendersDelta senders;
 
@@ -93,6 +101,48 @@ final class ProcessTables {
                 LastLevel::encode);
     }
 
+    /** Returns the sums of the deltas that the present run of a process has sent for its levels. */
+    Table<PointPlace, Metric> summedDeltas(KnownProcess process) {
+        return new Table<>(
+                senders.notes(Hash64.mix(Hash64.mix(process.id(), LEVELS), process.run()), 0),
+                PointPlace::series,
+                Gains::decode,
+                Metric::toByteArray);
+    }
+
+    /** Returns the latest new stream of a series, by the hash of its resource. Another resource may have taken the place. */
+    Table<Long, LastStart> lastStarts(String job, PointPlace place) {
+        return new Table<>(
+                senders.notes(Hash64.mix(Hash64.mix(Hash64.of(job), STARTS), place.series()), 0),
+                resource -> Math.floorMod(resource, START_PLACES),
+                LastStart::decode,
+                LastStart::encode);
+    }
+
+    /** Remembers {@link ExportingProcess#content}, and returns whether an earlier export had the same. */
+    boolean repeatsContent(ExportingProcess sent) {
+        senders.notes(sent.content(), 0).put(VALUE, new byte[0]);
+        return senders.peek(sent.content(), VALUE) != null;
+    }
+
+    /** Returns how the gauges of a group were last written, by their names. Those that keep the last value of each series are missing. */
+    Table<String, GaugeWrite> gaugeWrites(GroupingKey key) {
+        return new Table<>(senders.notes(idOfGauges(key), 0), Hash64::of, GaugeWrite::decode, GaugeWrite::encode);
+    }
+
+    /** Returns one row of {@link #gaugeWrites} in a view. */
+    static Optional<GaugeWrite> gaugeWriteIn(Senders all, GroupingKey key, String name) {
+        return valueIn(all, idOfGauges(key), Hash64.of(name)).map(GaugeWrite::decode);
+    }
+
+    private static long idOfGauges(GroupingKey key) {
+        return Hash64.mix(key.hash64(), GAUGES);
+    }
+
+    private static Optional<byte[]> valueIn(Senders all, long id, long key) {
+        return Optional.ofNullable(all.byId().get(id)).map(row -> row.values().get(key));
+    }
+
     /** Returns whether a series was a level before this export. */
     boolean wasLevel(KnownProcess process, PointPlace place) {
         return senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null;
@@ -115,6 +165,11 @@ final class ProcessTables {
     /** Returns the parts of a sum of levels, the latest first. */
     List<LevelPart> parts(String name, List<Label> labels) {
         return LevelPart.decode(senders.notes(idOfSum(name, labels), 0).get(VALUE));
+    }
+
+    /** The same in a view; empty if the series is no sum of levels. */
+    static Optional<List<LevelPart>> partsIn(Senders all, String name, List<Label> labels) {
+        return valueIn(all, idOfSum(name, labels), VALUE).map(LevelPart::decode);
     }
 
     void putParts(String name, List<Label> labels, List<LevelPart> parts) {

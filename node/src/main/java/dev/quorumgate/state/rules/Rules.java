@@ -3,6 +3,7 @@ package dev.quorumgate.state.rules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Matching;
 import java.time.Duration;
@@ -162,8 +163,17 @@ public final class Rules {
         return first(GroupingKey.ofJob(job), Rule::resourceLabels, matching).orElse(List.of());
     }
 
-    public List<String> levelsOf(GroupingKey key, Matching matching) {
-        return first(key, Rule::levels, matching).orElse(DEFAULT_LEVELS);
+    public LevelNames levelsOf(GroupingKey key, Matching matching) {
+        return first(key, Rule::levels, matching)
+                .map(names -> new LevelNames(names, false))
+                .orElse(new LevelNames(DEFAULT_LEVELS, true));
+    }
+
+    /** Returns whether a rule adds up any gauge. */
+    public boolean sumsGauges() {
+        return rules.stream()
+                .flatMap(rule -> rule.aggregation().stream())
+                .anyMatch(aggregation -> aggregation.gauges().containsValue(GaugeMode.SUM));
     }
 
     /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */

@@ -37,6 +37,20 @@ public record Pace(long firstNanos, long lastNanos, int pauseSeconds, int earlie
                 : new Pace(firstNanos, timeNanos, pause, pauseSeconds, 0);
     }
 
+    /** Returns the pace with the runs that the group had before it began again. */
+    public Pace after(Pace earlier) {
+        if (earlier.lastNanos == 0 || earlier.lastNanos >= firstNanos) {
+            return this;
+        }
+        Pace joined = earlier.ran(firstNanos);
+        return new Pace(
+                earlier.firstNanos,
+                lastNanos,
+                Math.max(pauseSeconds, joined.pauseSeconds),
+                Math.max(earlierPauseSeconds, joined.earlierPauseSeconds),
+                emptyPushNanos);
+    }
+
     public static Pace of(long onlyRunNanos) {
         return new Pace(onlyRunNanos, onlyRunNanos, 0, 0, 0);
     }

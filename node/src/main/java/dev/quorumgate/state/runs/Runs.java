@@ -83,6 +83,11 @@ public record Runs(
         return new Runs(pings, pushes, times, processes, warnings, next);
     }
 
+    /** Returns the number of ended runs of all kinds. */
+    public int count() {
+        return pings.ended().size() + pushes.size() + processes.runs().size();
+    }
+
     public JobSettings settings() {
         return stated.isEmpty() ? JobSettings.NONE : stated.get().settings();
     }

@@ -24,6 +24,13 @@ public record StatedSettings(JobSettings settings, String source, long sinceNano
                 .orElseGet(() -> new StatedSettings(next, source, timeNanos, timeNanos));
     }
 
+    /** Returns what both have stated. The later one wins where they differ. */
+    StatedSettings merged(StatedSettings other) {
+        return other.latestNanos > latestNanos
+                ? other.merged(this)
+                : new StatedSettings(other.settings.followedBy(settings), source, sinceNanos, latestNanos);
+    }
+
     long bytes() {
         return OWN_BYTES
                 + settings.timing().map(timing -> timing.cron().length()).orElse(0)

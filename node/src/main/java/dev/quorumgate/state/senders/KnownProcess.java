@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param id finds its levels
  * @param resource that of its first export. Its streams stay under this hash if its attributes change
- * @param parent the {@code resource} of the process that it was forked from; 0 for none
+ * @param parent the {@code resource} of the first known process with its start, which is its parent or a sibling; 0 for none
  * @param forgottenNanos its last export before it was forgotten; 0 if it never was
  * @param run the sequence number of the first export of its present run
  * @param runStartNanos by the clock of the log
@@ -81,8 +81,8 @@ public record KnownProcess(
                 || (sent.has(Trait.CERTAIN) && Math.abs(sent.timeNanos() - timeNanos) >= TOGETHER_NANOS);
     }
 
-    /** Returns whether another process with the same start has inherited it. */
-    public boolean isParentOf(ExportingProcess sent) {
+    /** Returns whether another process has the same start because of a fork. */
+    public boolean isRelativeOf(ExportingProcess sent) {
         return sent.has(Trait.CUMULATIVE)
                 && sent.has(Trait.NANOSECONDS)
                 && name != sent.name()

@@ -170,6 +170,17 @@ public final class SeriesTree {
         return next;
     }
 
+    /** Returns the same series with their times, and with the values of a family that has exactly these series. */
+    public SeriesTree withValuesOf(MetricFamily family) {
+        SeriesList next = new SeriesList();
+        MetricCursor metric = family.cursor();
+        byLabels.forEachEntry((labels, old) -> {
+            metric.nextMetric();
+            next.add(labels, new SeriesValue(metric.value(), old.renewedNanos()));
+        });
+        return of(next);
+    }
+
     private SeriesTree with(byte[] labels, SeriesValue value) {
         TreePath<byte[], SeriesValue> slot = byLabels.slot(labels);
         SeriesValue old = slot.value();

@@ -65,6 +65,27 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
         return group.key();
     }
 
+    /** Returns the same deletion with only these families left. */
+    public DeletedGroup with(GroupFamilies left) {
+        return new DeletedGroup(group.with(left), deletion, deletedAtNanos, remains);
+    }
+
+    /**
+     * Returns whether later pushes have replaced all that an undo would bring back.
+     *
+     * @param isSum whether the present group has totals
+     */
+    public boolean isReplacedBy(Group present, boolean isSum) {
+        return present.wasPushed()
+                && present.pushTimeNanos() > group.pushTimeNanos()
+                && !isSum
+                && group.runs().isEmpty()
+                && remains.settingsOfJob().isEmpty()
+                && (!present.sources().last().isEmpty()
+                        || group.familyNames().stream()
+                                .allMatch(name -> present.families().get(name) != null));
+    }
+
     /** Returns whether the time in which the group can be restored is over. */
     public boolean isExpired(long nowNanos) {
         return nowNanos - deletedAtNanos > Trash.RETENTION.toNanos();

@@ -127,6 +127,11 @@ public record Group(
                 : Math.max(last, pings.get(pings.size() - 1).timeNanos());
     }
 
+    /** Returns whether a gone group is still expected to run. The settings of a whole job do not expect each group that has deleted itself. */
+    public boolean isCheck() {
+        return isExpired || runs.stated().isPresent();
+    }
+
     /** Returns the pace, also after a single run. */
     public Pace paceSoFar() {
         return pace.isEmpty() && lastRunNanos() != 0 ? Pace.of(lastRunNanos()) : pace;

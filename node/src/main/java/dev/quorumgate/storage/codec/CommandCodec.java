@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.proto.log.Origin;
 import dev.quorumgate.proto.log.Push;
@@ -184,7 +185,11 @@ public final class CommandCodec {
                         RulesCodec.formatOf(command.getSetRules()),
                         command.hasIfRulesVersion() ? LogFormat.FITTING_KEYS : LogFormat.RULES);
             case EXPIRE -> LogFormat.RULES;
-            case RESUME, CHANGE_SERIES, RESTORE_SERIES, PING, NOTE_REFUSAL, EXPORT -> LogFormat.BOUNDED_WORK;
+            case CHANGE_SERIES ->
+                command.getChangeSeries().getAction() == ChangeSeries.Action.RECOUNT
+                        ? LogFormat.CHECKS
+                        : LogFormat.BOUNDED_WORK;
+            case RESUME, RESTORE_SERIES, PING, NOTE_REFUSAL, EXPORT -> LogFormat.BOUNDED_WORK;
             case KIND_NOT_SET -> LogFormat.NEWEST;
         };
     }

@@ -133,6 +133,7 @@ final class CommandDecoder {
             case DELETE -> Command.SeriesAction.DELETE;
             case EXPIRE -> Command.SeriesAction.EXPIRE;
             case MERGE -> Command.SeriesAction.MERGE;
+            case RECOUNT -> Command.SeriesAction.RECOUNT;
             default -> throw unknown("a change of series");
         };
         return new Command.ChangeSeries(

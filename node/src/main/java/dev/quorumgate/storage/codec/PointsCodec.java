@@ -87,6 +87,8 @@ public final class PointsCodec {
                 .addAllAttributes(process.attributes())
                 .setName(process.name())
                 .setHost(process.host())
+                .setParent(process.parent())
+                .setContent(process.content())
                 .setStartNanos(process.startNanos())
                 .setTimeNanos(process.timeNanos())
                 .addAllTraits(process.traits().stream().map(Enum::name).toList())
@@ -105,6 +107,8 @@ public final class PointsCodec {
                 process.getAttributesList(),
                 process.getName(),
                 process.getHost(),
+                process.getParent(),
+                process.getContent(),
                 process.getStartNanos(),
                 process.getTimeNanos(),
                 traits,

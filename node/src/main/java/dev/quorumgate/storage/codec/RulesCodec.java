@@ -109,7 +109,8 @@ public final class RulesCodec {
 
     /** Returns the lowest format in which all settings have their effect. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
-        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasRunLabels())) {
+        if (encoded.getRulesList().stream()
+                .anyMatch(rule -> rule.hasRunLabels() || rule.getGaugesMap().containsValue(GaugeMode.REPLACE.name()))) {
             return LogFormat.CHECKS;
         }
         if (encoded.getRulesList().stream().anyMatch(RulesCodec::needsFormat8)) {

@@ -2,7 +2,9 @@ package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.proto.log.SavedGroup.Settings;
 import dev.quorumgate.state.command.SavedGroup;
+import java.util.Optional;
 
 /** Encodes and decodes the {@code SavedGroup} messages of the log, which the admin port takes as well. */
 public final class SavedGroupCodec {
@@ -20,7 +22,16 @@ public final class SavedGroupCodec {
                 .setOldestPushNanos(saved.oldestPushNanos())
                 .setExpired(saved.isExpired())
                 .setHasExports(saved.hasExports())
-                .setRenamed(saved.isRenamed());
+                .setRenamed(saved.isRenamed())
+                .setGone(saved.isGone());
+        saved.stated().map(SavedGroupCodec::encode).ifPresent(encoded::setStated);
+        saved.settingsOfJob().map(SavedGroupCodec::encode).ifPresent(encoded::setSettingsOfJob);
+        saved.pace()
+                .ifPresent(pace -> encoded.getPaceBuilder()
+                        .setFirstNanos(pace.firstNanos())
+                        .setLastNanos(pace.lastNanos())
+                        .setPauseSeconds(pace.pauseSeconds())
+                        .setEarlierPauseSeconds(pace.earlierPauseSeconds()));
         for (SavedGroup.SavedRun run : saved.runs()) {
             encoded.addRunsBuilder()
                     .setKind(run.kind())
@@ -29,7 +40,8 @@ public final class SavedGroupCodec {
                     .setId(run.id())
                     .setValue(run.value())
                     .setDetail(run.detail())
-                    .setSource(run.source());
+                    .setSource(run.source())
+                    .setHost(run.host());
         }
         return encoded.build();
     }
@@ -51,7 +63,8 @@ public final class SavedGroupCodec {
                                 run.getId(),
                                 run.getValue(),
                                 run.getDetail(),
-                                run.getSource()))
+                                run.getSource(),
+                                run.getHost()))
                         .toList(),
                 saved.getOutput(),
                 saved.getFailureReason(),
@@ -60,6 +73,35 @@ public final class SavedGroupCodec {
                 saved.getOldestPushNanos(),
                 saved.getExpired(),
                 saved.getHasExports(),
-                saved.getRenamed());
+                saved.getRenamed(),
+                saved.getGone(),
+                Optional.of(saved.getStated()).filter(any -> saved.hasStated()).map(SavedGroupCodec::decode),
+                Optional.of(saved.getSettingsOfJob())
+                        .filter(any -> saved.hasSettingsOfJob())
+                        .map(SavedGroupCodec::decode),
+                Optional.of(saved.getPace())
+                        .filter(any -> saved.hasPace())
+                        .map(pace -> new SavedGroup.SavedPace(
+                                pace.getFirstNanos(),
+                                pace.getLastNanos(),
+                                pace.getPauseSeconds(),
+                                pace.getEarlierPauseSeconds())));
+    }
+
+    private static Settings encode(SavedGroup.SavedSettings saved) {
+        return Settings.newBuilder()
+                .setSettings(RulesCodec.encodeSettings(saved.settings()))
+                .setSource(saved.source())
+                .setSinceNanos(saved.sinceNanos())
+                .setLatestNanos(saved.latestNanos())
+                .build();
+    }
+
+    private static SavedGroup.SavedSettings decode(Settings saved) {
+        return new SavedGroup.SavedSettings(
+                RulesCodec.decodeSettings(saved.getSettings()),
+                saved.getSource(),
+                saved.getSinceNanos(),
+                saved.getLatestNanos());
     }
 }

@@ -8,12 +8,22 @@ import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.Groups;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Creates a view from the records of a store, and checks that they are complete and unchanged. For one use. */
 public final class StoreLoader {
@@ -65,11 +75,29 @@ public final class StoreLoader {
     }
 
     /**
-     * Reads the stored groups one at a time, and builds no view. It throws like {@link #load}, but cannot check the state hash.
+     * What a store has about jobs beside their stored groups.
      *
-     * @return the text of the rules; empty if there are none
+     * @param rules their text; empty if there are none
+     * @param gone the groups that have expired or deleted themselves, and are still expected to run
+     * @param settingsOfJobs those that format 8 has stored, by job
      */
-    public static String readGroups(String name, String clusterId, RecordCursor records, Consumer<Group> taker)
+    public record Rest(String rules, List<Group> gone, Map<String, Ledger.Description> settingsOfJobs) {
+        /** Returns the selected gone groups. A job of which only the settings were left gets an empty one. */
+        public List<Group> gone(Predicate<GroupingKey> isSelected, Set<String> storedJobs) {
+            List<Group> found =
+                    gone.stream().filter(group -> isSelected.test(group.key())).toList();
+            Set<String> jobs = new HashSet<>(storedJobs);
+            found.forEach(group -> jobs.add(group.key().job()));
+            Stream<Group> others = settingsOfJobs.values().stream()
+                    .map(Ledger.Description::key)
+                    .filter(key -> isSelected.test(key) && !jobs.contains(key.job()))
+                    .map(key -> Group.empty(key, 0));
+            return Stream.concat(found.stream(), others).toList();
+        }
+    }
+
+    /** Reads the stored groups one at a time, and builds no view. It throws like {@link #load}, but cannot check the state hash. */
+    public static Rest readGroups(String name, String clusterId, RecordCursor records, Consumer<Group> taker)
             throws IOException {
         try {
             return new StoreLoader(name, clusterId, records).readGroups(taker);
@@ -81,8 +109,10 @@ public final class StoreLoader {
         }
     }
 
-    private String readGroups(Consumer<Group> taker) throws IOException {
+    private Rest readGroups(Consumer<Group> taker) throws IOException {
         String rules = "";
+        List<Group> gone = new ArrayList<>();
+        Map<String, Ledger.Description> settings = new TreeMap<>();
         advance();
         if (atRecord) {
             meta(records.key(), records.value());
@@ -98,11 +128,22 @@ public final class StoreLoader {
             } else {
                 if (key[0] == StoreKeys.RULES) {
                     rules = RulesRecord.parseFrom(records.value()).getDocument().getText();
+                } else if (key[0] == StoreKeys.GONE) {
+                    Optional.of(gone()).filter(Group::isCheck).ifPresent(gone::add);
+                } else if (key[0] == StoreKeys.LEDGER) {
+                    RunRecords.ledgerOf(records.value())
+                            .description()
+                            .ifPresent(known -> settings.put(StoreKeys.nameOf(key), known));
                 }
                 advance();
             }
         }
-        return rules;
+        return new Rest(rules, gone, settings);
+    }
+
+    private Group gone() throws IOException {
+        return StoreRecords.groupOf(
+                StoreKeys.groupOf(records.key()), GroupRecord.parseFrom(records.value()), GroupFamilies.none());
     }
 
     private FamilyRecords familiesOf(byte[] groupKey) throws IOException {
@@ -181,11 +222,7 @@ public final class StoreLoader {
                 case StoreKeys.FORGOTTEN -> ExporterRecords.restoreForgotten(id, records.value(), builder);
                 case StoreKeys.MARKS -> builder.marks(Integer.parseInt(id), records.value());
                 case StoreKeys.LEDGER -> builder.ledger(id, RunRecords.ledgerOf(records.value()));
-                case StoreKeys.GONE ->
-                    builder.gone(StoreRecords.groupOf(
-                            StoreKeys.groupOf(records.key()),
-                            GroupRecord.parseFrom(records.value()),
-                            GroupFamilies.none()));
+                case StoreKeys.GONE -> builder.gone(gone());
                 case StoreKeys.BACKLOG -> builder.backlog(BacklogRecords.backlogOf(records.value()));
                 case StoreKeys.IMPORTED ->
                     builder.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));

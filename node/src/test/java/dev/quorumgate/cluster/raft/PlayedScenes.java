@@ -33,6 +33,9 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
             "state.exports.ProcessRunsTest",
             "state.exports.LevelsTest",
             "state.exports.ChangingBucketsTest",
+            "state.exports.SharedNamesTest",
+            "state.exports.UndoOfExportsTest",
+            "gateway.jobs.UndoOfJobsTest",
             "state.apply.BackupImportTest",
             "state.apply.CollidingExportsTest",
             "state.apply.FittingKeysTest",
@@ -56,7 +59,8 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
             "SeriesApiTest.aRestoreThatMeetsALimit",
             "SeriesApiTest.deletesAndRestoresHalf",
             "ShortcutsTest.theSilentHosts",
-            "SingleSeriesTest.aLargeMetric");
+            "SingleSeriesTest.aLargeMetric",
+            "UndoOfExportsTest.manySeries");
 
     private final List<Scene> scenes = new ArrayList<>();
     private final IdentityHashMap<Object, Open> byOwner = new IdentityHashMap<>();

@@ -20,6 +20,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.runs.Pace;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.Group;
@@ -38,6 +39,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -46,6 +48,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -150,6 +153,56 @@ class BackupImportTest {
                 Objects.requireNonNull(replica.view().byKey().get(KEY)).runs().pings();
         assertThat(pings.ended()).extracting(Run::value).containsExactly(3.0, 0.0);
         assertThat(pings.output()).isEqualTo("disk full");
+    }
+
+    @Test
+    void theSettingsTheHostsAndThePaceComeBack() throws Exception {
+        JobSettings grace = new JobSettings(
+                false,
+                Optional.empty(),
+                Optional.of(Duration.ofHours(2)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        run(new Command.Ping(
+                KEY, Command.Signal.EXIT, 0, 0, "", "db-1", grace, "", true, StoreLimits.UNLIMITED, "host:1"));
+        Groups backup = ping(0, "");
+        Group saved = Objects.requireNonNull(backup.byKey().get(KEY));
+        wipe();
+
+        importAll(backup);
+
+        Group imported = Objects.requireNonNull(replica.view().byKey().get(KEY));
+        assertThat(imported.runs().settings()).isEqualTo(grace);
+        assertThat(imported.runs().pings().ended()).extracting(Run::host).containsExactly("db-1", "");
+        assertThat(imported.pace()).isEqualTo(saved.pace()).isNotEqualTo(Pace.NONE);
+        assertThat(importAll(backup)).isEmpty();
+    }
+
+    @Test
+    void anUndoOfTheGroupAfterTheImportCountsNothingTwice() throws Exception {
+        cluster.rule("aggregate: true, gauges: sum");
+        Groups backup = post("rows_total 100;queue 9");
+        post("other 1");
+        wipe();
+        importAll(backup);
+        post("rows_total 5;queue 1");
+
+        run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
+
+        assertThat(cluster.samples()).containsExactly("other 1", "queue 10", "rows_total 105");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POST, a 2;b 1", "PUT, a 2"})
+    void anUndoKeepsWhatALaterPushHasReplaced(String method, String samples) {
+        run(TestRules.put(KEY, "a 1\nb 1\n"));
+        wipe();
+        run(method.equals("PUT") ? TestRules.put(KEY, "a 2\n") : TotalsReplica.post(KEY, "a 2"));
+
+        run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
+
+        assertThat(String.join(";", cluster.samples())).isEqualTo(samples);
     }
 
     @Test

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: each observation of each process is in the totals once, or its loss is reported. */
+/** Goal: each observation of each process is in the totals once, also after a deletion and its undo, or its loss is reported. */
 @Tag("slow")
 class ExportsModelTest {
     private static final long SECOND = 1_000_000_000;
@@ -63,6 +63,7 @@ class ExportsModelTest {
         }
 
         assertThat(exports.forgottenPoints > 0).isEqualTo(isTight);
+        assertThat(exports.undosAfterAnExport).isPositive();
         Groups replayed = Groups.EMPTY;
         for (Batch batch : exports.node.replica.log()) {
             replayed = CommandExecutor.apply(replayed, batch).next();
@@ -239,7 +240,7 @@ class ExportsModelTest {
 
     private static ExportMetricsServiceRequest export(String job, String instance, long start, long time, int value) {
         return request(resource(
-                "service.name=" + job + " service.instance.id=" + instance,
+                "telemetry.sdk.name=any service.name=" + job + " service.instance.id=" + instance,
                 counter(
                         "c",
                         CUMULATIVE,

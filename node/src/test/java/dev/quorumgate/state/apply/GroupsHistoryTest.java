@@ -93,7 +93,7 @@ class GroupsHistoryTest {
         assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
     }
 
-    /** The two formats search for duplicate series in different ways, and only the later one can pause or defer commands. */
+    /** The two formats search for duplicate series in different ways, and only the later one can pause or defer commands. Format 9 has another undo. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("fewSeeds")
     void smallEntriesHaveTheSameEffectWhenTheirWorkIsBounded(long seed) {
@@ -109,7 +109,7 @@ class GroupsHistoryTest {
                             batch.index(),
                             batch.proposedAtNanos(),
                             batch.commands(),
-                            LogFormat.NEWEST,
+                            LogFormat.FITTING_KEYS,
                             batch.trashBytesMax()));
             unbounded = expected.next();
             bounded = step.next();

@@ -155,6 +155,8 @@ class MixedModelTest {
                 assertIsThatOf(request.command(), outcome);
             } else if (command instanceof Command.KeyedPush keyed) {
                 assertIsThatOf(keyed.push(), outcome);
+            } else if (outcome instanceof Outcome.Restored restored && restored.groups() > 0) {
+                assertNoTotalHasFallen();
             } else if (!(outcome instanceof Outcome.Accepted
                             || outcome instanceof Outcome.Exported
                             || outcome instanceof Outcome.SeriesChanged)
@@ -234,6 +236,15 @@ class MixedModelTest {
                         .as("missing metrics of %s in %s", exported, after)
                         .isLessThanOrEqualTo(refusedPoints);
             }
+        }
+
+        /** {@code ExportsModelTest} checks what an undo adds. */
+        private void assertNoTotalHasFallen() {
+            before.forEach((series, value) -> {
+                if (series.contains("_total") || series.contains("_count")) {
+                    assertThat(after.get(series)).as("restored %s", series).isGreaterThanOrEqualTo(value);
+                }
+            });
         }
 
         private void assertUnchangedExcept(Set<String> changed) {

@@ -14,20 +14,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.gateway.push.ExportResult;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.view.Trash;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,8 +45,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes that export a counter and two histograms, over a network that loses, delays and repeats requests. A naive model lists the observations
- * that must be in the totals, each once.
+ * Processes that export a counter and two histograms, over a network that loses, delays and repeats requests. Meanwhile an operator deletes
+ * groups and series, and undoes that. A naive model lists the observations that must be in the totals, each once.
  */
 public final class RandomExports {
     private static final List<Double> BOUNDS = List.of(0.0, 10.0, 1000.0);
@@ -48,13 +58,18 @@ public final class RandomExports {
     private final List<Program> programs = new ArrayList<>();
     private final List<Sent> network = new ArrayList<>();
     private final Map<String, List<Integer>> counted = Map.of("a", new ArrayList<>(), "b", new ArrayList<>());
+    private final Map<String, Deleted> deletedGroups = new TreeMap<>();
+    private final List<Deleted> deletedSeries = new ArrayList<>();
+    private final Set<String> stored = new HashSet<>();
     private int started;
+    int undosAfterAnExport;
     long forgottenPoints;
 
     private final class Program {
         final String job;
         final boolean isDelta;
         final String resource;
+        final int pid = started;
         final long start;
         final boolean canFork;
         final List<Double> bounds;
@@ -69,7 +84,8 @@ public final class RandomExports {
             boolean isNamed = parent != null || random.nextBoolean();
             job = parent == null ? pick(JOBS) : parent.job;
             isDelta = parent == null && random.nextInt(3) == 0;
-            resource = "service.name=" + job + (isNamed ? " service.instance.id=" + started : "");
+            resource = "service.name=" + job + (isNamed ? " service.instance.id=" + pid + " process.pid=" + pid : "")
+                    + (parent == null ? "" : " process.parent_pid=" + parent.pid);
             start = parent == null ? now() - started - 2 : parent.start;
             bounds = parent == null ? pick(List.of(BOUNDS, List.of(-1.0, 0.0, 5.0, 10.0, 1000.0))) : parent.bounds;
             canFork = parent == null && isNamed && !isDelta && !isTight;
@@ -80,6 +96,8 @@ public final class RandomExports {
 
     private record Sent(
             Program program, int from, int to, ExportMetricsServiceRequest request, AtomicBoolean hasArrived) {}
+
+    private record Deleted(String job, long id, long timeNanos, List<Integer> observations) {}
 
     /** @param isTight whether the cluster has room for only a few senders */
     public RandomExports(long seed, boolean isTight) {
@@ -101,7 +119,9 @@ public final class RandomExports {
     void step() {
         node.replica.pass(Duration.ofSeconds(pick(List.of(1, 1, 5, 60, 2000))));
         node.replica.entry(List.of());
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(12)) {
+            case 10 -> delete(pick(JOBS));
+            case 11 -> undo(pick(JOBS));
             case 0 -> programs.add(new Program(null));
             case 1 -> fork();
             case 2 -> node.replica.restart();
@@ -116,7 +136,56 @@ public final class RandomExports {
         }
     }
 
-    /** The truth can be known if the cluster has the parent's value at the fork. */
+    private void delete(String job) {
+        GroupingKey key = GroupingKey.ofJob(job);
+        List<Integer> gone = List.copyOf(countedBy(job));
+        if (!stored.contains(job)) {
+            return;
+        }
+        if (random.nextBoolean()) {
+            node.replica.run(new Command.Delete(key));
+            deletedGroups.put(job, new Deleted(job, 0, now(), gone));
+            stored.remove(job);
+        } else {
+            SeriesChoice all = new SeriesChoice(key);
+            Objects.requireNonNull(node.latest().byKey().get(key))
+                    .families()
+                    .all()
+                    .forEach(held -> all.addAll(held.family()));
+            var outcome = (Outcome.SeriesChanged) node.replica.run(all.command(Command.SeriesAction.DELETE));
+            deletedSeries.add(new Deleted(job, outcome.deletion(), now(), gone));
+        }
+        countedBy(job).clear();
+    }
+
+    /** Deletions of series are undone in any order. */
+    private void undo(String job) {
+        GroupingKey key = GroupingKey.ofJob(job);
+        Deleted deleted = deletedGroups.remove(job);
+        if (deleted != null) {
+            node.replica.run(new Command.Restore(List.of(key), true, StoreLimits.UNLIMITED));
+        } else {
+            List<Deleted> series =
+                    deletedSeries.stream().filter(each -> each.job.equals(job)).toList();
+            if (series.isEmpty() || !stored.contains(job)) {
+                return;
+            }
+            deleted = pick(series);
+            deletedSeries.remove(deleted);
+            node.replica.run(new Command.RestoreSeries(key, deleted.id, true, StoreLimits.UNLIMITED));
+        }
+        if (now() - deleted.timeNanos <= Trash.RETENTION.toNanos()) {
+            undosAfterAnExport += countedBy(job).isEmpty() || deleted.observations.isEmpty() ? 0 : 1;
+            countedBy(job).addAll(deleted.observations);
+            stored.add(job);
+        }
+    }
+
+    private List<Integer> countedBy(String job) {
+        return Objects.requireNonNull(counted.get(job));
+    }
+
+    /** The truth can be known if the child names its parent, and the cluster has the parent's value at the fork. */
     private void fork() {
         Program parent = programs.stream()
                 .filter(each -> each.canFork && each.done > 0 && each.done == each.observations.size())
@@ -182,7 +251,10 @@ public final class RandomExports {
         forgottenPoints += result.forgotten();
         int from = program.isDelta ? sent.from : Math.min(program.done, sent.to);
         if (!sent.hasArrived.getAndSet(true) && result.forgotten() == 0) {
-            counted.getOrDefault(program.job, List.of()).addAll(program.observations.subList(from, sent.to));
+            countedBy(program.job).addAll(program.observations.subList(from, sent.to));
+        }
+        if (node.latest().byKey().get(GroupingKey.ofJob(program.job)) != null) {
+            stored.add(program.job);
         }
         program.done = Math.max(program.done, sent.to);
     }

@@ -1,17 +1,36 @@
 package dev.quorumgate.state.exports;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.rules.LevelRecounter;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.Group;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.Metric;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a level has the latest value, or the sum over the live processes. */
 class LevelsTest {
@@ -66,6 +85,143 @@ class LevelsTest {
         assertThat(etl.value("inflight")).isEqualTo(130);
         etl.export("id=w2", start + 2, etl.after(200), upDown("inflight", CUMULATIVE, 1));
         assertThat(etl.value("inflight")).isEqualTo(3);
+    }
+
+    @Test
+    void thePartOfADeadProcessLeavesASumWithoutAFurtherExport() {
+        etl.rule("aggregate: true, gauges: sum");
+        etl.export("id=dead", start, etl.after(1), upDown("inflight", CUMULATIVE, 128));
+        etl.export(
+                "id=later", start + 2, etl.after(200), upDown("inflight", CUMULATIVE, 2), upDown("queued", DELTA, 5));
+        long pushTime = group().pushTimeNanos();
+
+        assertThat(recountAfter(99)).isEqualTo(130);
+        assertThat(recountAfter(2)).isEqualTo(2);
+        assertThat(recountAfter(200)).isZero();
+        assertThat(etl.value("queued")).isEqualTo(5);
+        assertThat(group().pushTimeNanos()).isEqualTo(pushTime);
+    }
+
+    private double recountAfter(long seconds) {
+        Instant now = Instant.ofEpochSecond(0, etl.after(seconds) - 1);
+        new LevelRecounter(etl.node::latest, etl.node.replica::append, () -> true).run(now);
+        return etl.value("inflight");
+    }
+
+    private Group group() {
+        return Objects.requireNonNull(etl.node.latest().byKey().get(GroupingKey.ofJob("etl")));
+    }
+
+    /** The first delta of an observable instrument is its whole value. */
+    @Test
+    void theDeltasOfAHostGiveItsLevel() {
+        for (int run = 0; run < 3; run++) {
+            long first = etl.after(1);
+            long second = etl.after(60);
+            etl.export("id=p" + run, first - 2, first, counter("system.cpu.time", DELTA, 3800 + 100 * run));
+            etl.node.replica.restart();
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(etl.export("id=p" + run, first, second, counter("system.cpu.time", DELTA, 60)))
+                        .isEmpty();
+            }
+        }
+
+        assertThat(etl.value("system_cpu_time_total")).isEqualTo(4060);
+    }
+
+    @Test
+    void aProcessFromBeforeTheUpgradeKeepsItsTotalOfDeltas() {
+        ExportingJob old = new ExportingJob();
+        old.node.replica.useFormat(LogFormat.FITTING_KEYS);
+        long first = old.after(1);
+        old.export("id=p", first - 2, first, counter("system.cpu.time", DELTA, 3800));
+        old.node.replica.useFormat(LogFormat.NEWEST);
+        old.export("id=p", first, old.after(60), counter("system.cpu.time", DELTA, 60));
+
+        assertThat(old.value("system_cpu_time_total")).isEqualTo(3860);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLevelCanHaveAnyType(boolean isDelta) {
+        AggregationTemporality temporality = isDelta ? DELTA : CUMULATIVE;
+        etl.rule("levels: ['*']");
+        for (int run = 0; run < 3; run++) {
+            etl.run(
+                    counter("seen", temporality, 5),
+                    upDown("open", temporality, 5),
+                    histogram("wait", temporality, buckets(List.of(2.0), List.of(1, 3))),
+                    exponential("size", temporality, exponentialBuckets(List.of(1, 3))),
+                    ExportingJob.summary("pause"));
+        }
+
+        assertThat(List.of(etl.value("seen_total"), etl.value("open"))).containsOnly(5.0);
+        assertThat(etl.node.total("etl", "wait").getHistogram().getSampleCount())
+                .isEqualTo(2);
+        assertThat(etl.node.total("etl", "wait").getHistogram().hasCreatedTimestamp())
+                .isFalse();
+        assertThat(etl.node.total("etl", "size").getHistogram().getSampleCount())
+                .isEqualTo(2);
+        assertThat(etl.node.total("etl", "pause").getSummary().getSampleCount()).isOne();
+    }
+
+    @Test
+    void theDefaultWarnsIfItCatchesTheCounterOfAProgram() {
+        assertThat(etl.run(counter("system.logins", CUMULATIVE, 1))).containsExactly(Warning.Kind.DEFAULT_LEVEL);
+        assertThat(etl.job().warnings().get(0).warning().text()).contains("system_logins_total", "levels");
+
+        etl.rule("levels: ['system_*']");
+
+        assertThat(etl.run(counter("system.logins", CUMULATIVE, 1))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"last, 2", "replace, 1"})
+    void anExportReplacesAWholeGaugeOnlyIfTheRuleSaysSo(String mode, int series) {
+        etl.rule("aggregate: true, gauges: " + mode);
+        ExportMetricsServiceRequest stuck = tasks("a", start, List.of("done", "stuck"));
+        etl.node.export(stuck);
+        etl.node.export(tasks("b", etl.after(1), List.of("done")));
+        etl.node.export(stuck); // a retry
+        etl.node.export(tasks("b", start, List.of("stuck"))); // a late one
+
+        assertThat(tasksStored()).isEqualTo(series);
+    }
+
+    @Test
+    void thePartsOfALargeExportDoNotReplaceEachOther() {
+        etl.rule("aggregate: true, gauges: replace");
+        etl.node.export(tasks("a", start, List.of("stuck")));
+        etl.node.export(tasks(
+                "a",
+                etl.after(1),
+                IntStream.range(0, 2500).mapToObj(i -> "s" + i).toList()));
+
+        assertThat(tasksStored()).isEqualTo(2500);
+    }
+
+    @Test
+    void aPushReplacesAWholeGaugeButAddsToItsCounters() {
+        etl.rule("aggregate: true, gauges: replace");
+        for (String state : List.of("stuck", "done")) {
+            etl.node.replica.run(TestRules.put(
+                    GroupingKey.ofJob("etl"),
+                    "tasks{state=\"%s\"} 7\nruns_total{state=\"%s\"} 1\n".formatted(state, state)));
+        }
+
+        assertThat(tasksStored()).isOne();
+        assertThat(group().metrics("runs_total").metricCount()).isEqualTo(2);
+    }
+
+    private int tasksStored() {
+        return group().metrics("tasks").metricCount();
+    }
+
+    private static ExportMetricsServiceRequest tasks(String process, long time, List<String> states) {
+        Metric.Builder tasks = Metric.newBuilder().setName("tasks");
+        states.forEach(state ->
+                tasks.getGaugeBuilder().addDataPoints(point(7, "state=" + state).setTimeUnixNano(time)));
+        return ofProcess("0b5c1f0e-7a52-4c1e-9d0a-2f6f3b1c9e7" + process, tasks);
     }
 
     @Test

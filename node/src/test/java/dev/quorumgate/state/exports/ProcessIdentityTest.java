@@ -17,6 +17,8 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import io.opentelemetry.proto.metrics.v1.Metric;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -70,15 +72,112 @@ class ProcessIdentityTest {
     }
 
     @Test
-    void aForkCountsFromTheValueOfItsParent() {
-        rows("id=parent", 100);
+    void aForkThatNamesItsParentCountsFromTheValueOfThat() {
+        rows("id=parent process.pid=7", 100);
         for (int i = 0; i < 3; i++) {
-            assertThat(rows("id=child" + i, 101)).containsExactly(Warning.Kind.FORKED);
+            assertThat(rows("id=child" + i + " process.pid=1" + i + " process.parent_pid=7", 101))
+                    .containsExactly(Warning.Kind.FORKED);
         }
-        rows("id=child0", 105);
-        rows("id=parent", 100);
+        rows("id=child0 process.pid=10 process.parent_pid=7", 105);
+        rows("id=parent process.pid=7", 100);
 
         assertThat(etl.value("rows_total")).isEqualTo(107);
+    }
+
+    /** The parent has counted nothing before the fork. It exports first, last, or never. */
+    @ParameterizedTest
+    @CsvSource({"0 900 1000 1100 1000, 0", "900 1000 1100 1000 0, 3", "1100 1000 1000 900, 3"})
+    void forksWithoutAProofAddWhatTheyHaveSent(String values, int warnings) {
+        List<Warning.Kind> all = new ArrayList<>();
+        int pid = 10;
+        for (String value : values.split(" ", -1)) {
+            all.addAll(
+                    rows("id=w" + pid + " process.pid=" + pid++ + " process.parent_pid=7", Double.parseDouble(value)));
+        }
+
+        assertThat(etl.value("rows_total")).isEqualTo(4000);
+        assertThat(all).isEqualTo(Collections.nCopies(warnings, Warning.Kind.SHARED_START));
+    }
+
+    @Test
+    void aForkWithLessThanItsParentHasNotInheritedThat() {
+        rows("id=parent process.pid=7", 5000);
+
+        assertThat(rows("id=child process.pid=8 process.parent_pid=7", 900)).containsExactly(Warning.Kind.SHARED_START);
+        assertThat(etl.value("rows_total")).isEqualTo(5900);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sdk=any, 0", "id=host1, 1000000", "id=0b5c1f0e-7a52-4c1e-9d0a-2f6f3b1c9e77, 9000000000"})
+    void aStartThatMovesIsAWarningAndALevelMendsIt(String process, long gapNanos) {
+        long time = etl.after(10);
+        assertThat(etl.export(process, start, time, counter("rows", CUMULATIVE, 10)))
+                .isEmpty();
+        assertThat(etl.export(process, time + gapNanos, etl.after(10), counter("rows", CUMULATIVE, 20)))
+                .containsExactly(Warning.Kind.MOVING_START);
+
+        etl.rule("levels: [rows_total]");
+
+        assertThat(etl.export(process, etl.after(0), etl.after(10), counter("rows", CUMULATIVE, 30)))
+                .isEmpty();
+        assertThat(etl.value("rows_total")).isEqualTo(30);
+    }
+
+    /** As Spring Boot sends by default: no instance id, and a clock with milliseconds. */
+    @Test
+    void runsWithoutAnIdGetAWarningOnlyIfTheyMeet() {
+        for (int i = 0; i < 3; i++) {
+            long begin = millis(etl.after(5));
+            assertThat(etl.export("sdk=micrometer", begin, millis(etl.after(5)), counter("rows", CUMULATIVE, 7)))
+                    .isEmpty();
+        }
+        assertThat(etl.value("rows_total")).isEqualTo(21);
+
+        long shared = millis(etl.after(5));
+        List<Warning> last = List.of();
+        for (int i = 1; i <= 2; i++) {
+            last = etl.node
+                    .export(TestExports.request(TestExports.resource(
+                            "service.name=etl",
+                            counter(
+                                    "uptime",
+                                    CUMULATIVE,
+                                    TestExports.point(1, "")
+                                            .setStartTimeUnixNano(shared - i * 1_000_000L)
+                                            .setTimeUnixNano(shared + MINUTE)),
+                            counter(
+                                    "rows",
+                                    CUMULATIVE,
+                                    TestExports.point(7, "")
+                                            .setStartTimeUnixNano(shared)
+                                            .setTimeUnixNano(shared + MINUTE)))))
+                    .warnings();
+        }
+        assertThat(last).containsExactly(new Warning(Warning.Kind.AMBIGUOUS, "rows_total"));
+        assertThat(last.get(0).text()).contains("service.instance.id", "levels");
+    }
+
+    /** The sender restarts at 1,010, and marks that with a start that equals the time. */
+    @ParameterizedTest
+    @CsvSource({
+        "id=db:9187, OpenTelemetry Collector Contrib/0.130.0, 1030",
+        "id=db:9187 telemetry.sdk.name=opentelemetry url.scheme=http, '', 1030",
+        "id=p telemetry.sdk.name=opentelemetry, '', 2040",
+        "id=p, OTel-OTLP-Exporter-JavaScript/0.208.0, 2040"
+    })
+    void aPointThatStartsAtItsTimeCountsOnlyFromAnSdk(String process, String userAgent, double expected) {
+        etl.node.userAgent = userAgent;
+        etl.export(process, millis(start), millis(etl.after(15)), counter("rows", CUMULATIVE, 1010));
+        long restart = millis(etl.after(15));
+        etl.export(process, restart, restart, counter("rows", CUMULATIVE, 1010));
+        etl.export(process, restart, millis(etl.after(15)), counter("rows", CUMULATIVE, 1030));
+
+        assertThat(etl.value("rows_total")).isEqualTo(expected);
+    }
+
+    /** Returns a time from a clock with milliseconds, which is no whole second. */
+    private static long millis(long nanos) {
+        return nanos / ExportingJob.SECOND * ExportingJob.SECOND + 7_000_000;
     }
 
     @Test
@@ -102,7 +201,7 @@ class ProcessIdentityTest {
         for (int i = 0; i < 3; i++) {
             assertThat(etl.export(
                             process, minute, minute + MINUTE, counter("runs", DELTA, 1), ExportingJob.summary("call")))
-                    .hasSize(expected == 1 ? 0 : 1);
+                    .hasSize(expected == 1 || i == 0 ? 0 : 1);
         }
 
         assertThat(etl.value("runs_total")).isEqualTo(expected);

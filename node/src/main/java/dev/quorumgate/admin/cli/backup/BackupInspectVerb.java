@@ -24,7 +24,7 @@ public final class BackupInspectVerb extends Verb {
     protected ExitCode run() throws IOException {
         Path file = BackupChoice.newest(path, this::say);
         if (printsRules) {
-            out().print(BackupFile.readGroups(file, group -> {}).rules());
+            out().print(BackupFile.readGroups(file, group -> {}).rest().rules());
         } else {
             show(BackupReport.of(file, BackupFile.inspect(file)));
         }

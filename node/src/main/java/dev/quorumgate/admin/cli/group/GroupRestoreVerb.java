@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "restore",
         description =
                 "Bring back groups that were deleted or wiped in the last 24 hours, with their old push times."
-                        + " Groups that were pushed again stay as they are. If a group conflicts with others or exceeds a limit,"
+                        + " Totals are added to those that have begun since, and newer values stay. If a group conflicts with others or exceeds a limit,"
                         + " it is skipped, and the exit code is 6. Series that were deleted from the selected groups come back as well.")
 public final class GroupRestoreVerb extends OnlineVerb {
     @Option(

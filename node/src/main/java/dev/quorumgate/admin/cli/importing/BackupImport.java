@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,7 +66,9 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
         try {
             BackupFile.Outline outline =
                     BackupFile.readGroups(file, group -> hasMatch[0] |= selected.test(group.key()));
-            return hasMatch[0] ? Optional.of(new BackupImport(file, outline, selected)) : Optional.empty();
+            return hasMatch[0] || !outline.rest().gone(selected, Set.of()).isEmpty()
+                    ? Optional.of(new BackupImport(file, outline, selected))
+                    : Optional.empty();
         } catch (DamagedBackupException e) {
             throw new CliException(ExitCode.FAILED, "nothing was imported from '" + file + "': " + e.getMessage());
         }
@@ -74,20 +77,31 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
     /** @param cluster is called by several threads */
     void run(Function<PushRequest, PushReply> cluster, Consumer<Imported> results) throws IOException {
         try (Pipeline<Imported> calls = new Pipeline<>(results)) {
+            Set<String> storedJobs = new HashSet<>();
             BackupFile.readGroups(file, group -> {
                 if (selected.test(group.key())) {
-                    calls.submit(() -> send(cluster, group));
+                    if (outline.rest().settingsOfJobs().containsKey(group.key().job())) {
+                        storedJobs.add(group.key().job());
+                    }
+                    calls.submit(() -> send(cluster, group, false));
                 }
             });
+            outline.rest().gone(selected, storedJobs).forEach(group -> calls.submit(() -> send(cluster, group, true)));
             calls.finish();
         }
     }
 
-    private Imported send(Function<PushRequest, PushReply> cluster, Group group) throws InterruptedException {
+    private Imported send(Function<PushRequest, PushReply> cluster, Group group, boolean isGone)
+            throws InterruptedException {
         Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
         Optional<String> refusal = Optional.empty();
-        for (PushRequest part :
-                GroupParts.of(group, outline.manifest().position().timeNanos())) {
+        for (PushRequest part : GroupParts.of(
+                group,
+                new GroupParts.Context(
+                        outline.manifest().position().timeNanos(),
+                        isGone,
+                        Optional.ofNullable(
+                                outline.rest().settingsOfJobs().get(group.key().job()))))) {
             PushReply reply = Transfer.reply(cluster, part);
             if (reply.getStatus() != Transfer.STATUS_OK) {
                 refusal = Optional.of(reply.getText());

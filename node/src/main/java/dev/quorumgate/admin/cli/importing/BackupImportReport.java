@@ -100,8 +100,8 @@ final class BackupImportReport {
                         Cell.of(
                                 count(BackupEffect.RUNS),
                                 would("restored") + " in " + count(BackupEffect.RUNS)
-                                        + " groups, without unfinished runs and learned schedules"))
-                .fact("rules_differ", "rules", rules(backup.outline().rules(), rules));
+                                        + " groups, with their settings, and without unfinished runs"))
+                .fact("rules_differ", "rules", rules(backup.outline().rest().rules(), rules));
         Report.Section section = report.section("groups")
                 .column("group")
                 .number("families")

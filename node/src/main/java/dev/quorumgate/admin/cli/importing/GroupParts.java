@@ -9,6 +9,7 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.SavedGroup;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -29,7 +31,7 @@ final class GroupParts {
     private static final int PART_SERIES = 2000;
 
     private final Group group;
-    private final long savedAtNanos;
+    private final Context context;
     private final List<GroupFamily> pushed;
     private final GroupingKey key;
 
@@ -38,16 +40,19 @@ final class GroupParts {
     private int bytes;
     private int series;
 
-    private GroupParts(Group group, long savedAtNanos) {
+    /** What the backup says about a group beside its own record. See {@link SavedGroup}. */
+    record Context(long savedAtNanos, boolean isGone, Optional<Ledger.Description> settingsOfJob) {}
+
+    private GroupParts(Group group, Context context) {
         this.group = group;
-        this.savedAtNanos = savedAtNanos;
+        this.context = context;
         this.pushed = pushedFamilies(group);
         this.key = fittingKey(group.key(), pushed);
     }
 
-    static List<PushRequest> of(Group group, long savedAtNanos) {
+    static List<PushRequest> of(Group group, Context context) {
         try {
-            return new GroupParts(group, savedAtNanos).split();
+            return new GroupParts(group, context).split();
         } catch (IOException e) {
             throw new UncheckedIOException(e); // all of it is in memory
         }
@@ -140,7 +145,7 @@ final class GroupParts {
             }
         }
         return new SavedGroup(
-                savedAtNanos,
+                context.savedAtNanos(),
                 times,
                 gauges,
                 Stream.of(
@@ -155,7 +160,8 @@ final class GroupParts {
                                 run.id(),
                                 run.value(),
                                 run.detail(),
-                                run.source()))
+                                run.source(),
+                                run.host()))
                         .toList(),
                 group.runs().pings().output(),
                 group.failure().reason(),
@@ -164,6 +170,18 @@ final class GroupParts {
                 pushed.stream().mapToLong(GroupFamily::pushedAtNanos).min().orElse(0),
                 group.isExpired(),
                 group.hasExports(),
-                group.isRenamed() || (group.key().has("instance") && !key.has("instance")));
+                group.isRenamed() || (group.key().has("instance") && !key.has("instance")),
+                context.isGone(),
+                group.runs()
+                        .stated()
+                        .map(known -> new SavedGroup.SavedSettings(
+                                known.settings(), known.source(), known.sinceNanos(), known.latestNanos())),
+                context.settingsOfJob()
+                        .map(known -> new SavedGroup.SavedSettings(
+                                known.settings(), known.source(), known.sinceNanos(), known.sinceNanos())),
+                Optional.of(group.pace())
+                        .filter(pace -> pace.lastNanos() != 0)
+                        .map(pace -> new SavedGroup.SavedPace(
+                                pace.firstNanos(), pace.lastNanos(), pace.pauseSeconds(), pace.earlierPauseSeconds())));
     }
 }

@@ -49,7 +49,11 @@ final class Attributes {
 
     /** See {@link ExportingProcess#attributes}. */
     static int shortHash(KeyValue attribute) {
-        return (int) ((Hash64.of(attribute.getKey()) << Short.SIZE) | (Hash64.of(text(attribute.getValue())) & 0xFFFF));
+        return shortHash(attribute.getKey(), text(attribute.getValue()));
+    }
+
+    static int shortHash(String key, String value) {
+        return (int) ((Hash64.of(key) << Short.SIZE) | (Hash64.of(value) & 0xFFFF));
     }
 
     static String text(AnyValue value) {

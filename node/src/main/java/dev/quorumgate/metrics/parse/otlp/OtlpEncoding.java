@@ -37,9 +37,10 @@ public enum OtlpEncoding {
     /**
      * Returns the resources of a request that have points.
      *
+     * @param userAgent that of the request; it may be empty
      * @throws MalformedPushException if the body as a whole cannot be read
      */
-    public List<ExportedResource> read(InputStream body) throws MalformedPushException {
+    public List<ExportedResource> read(InputStream body, String userAgent) throws MalformedPushException {
         ExportMetricsServiceRequest request = this == JSON ? OtlpJson.read(body) : protobuf(body);
         if (request.getResourceMetricsCount() > RESOURCES_MAX) {
             throw new MalformedPushException(
@@ -48,7 +49,7 @@ public enum OtlpEncoding {
                     "send smaller batches");
         }
         return ExportedResource.markingSiblings(request.getResourceMetricsList().stream()
-                .map(ResourceReader::read)
+                .map(resource -> ResourceReader.read(resource, userAgent))
                 .filter(resource -> resource.points() > 0)
                 .toList());
     }

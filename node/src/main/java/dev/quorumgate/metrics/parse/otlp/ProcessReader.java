@@ -26,11 +26,15 @@ final class ProcessReader {
 
     private static final int ATTRIBUTES_MAX = 64;
     private static final int HOST_LENGTH_MAX = 100;
+    private static final String PID = "process.pid";
     private static final List<String> HOSTS = List.of("host.name", "host.id", "container.id", "k8s.pod.uid");
 
     /** A UUID that is not derived from a name, or another long random number. */
     private static final Pattern RANDOM =
             Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-[1467]\\p{XDigit}{3}-|\\p{XDigit}{24}");
+
+    /** The user agent of an exporter, or of a browser. An SDK whose resource was replaced has no other mark. */
+    private static final Pattern SDK = Pattern.compile("OTLP.Exporter|^Mozilla/", Pattern.CASE_INSENSITIVE);
 
     private final List<KeyValue> attributes;
     private final long resource;
@@ -38,12 +42,13 @@ final class ProcessReader {
     private final String pid;
     private final boolean isRandom;
     private final boolean isUnique;
+    private final boolean isSdk;
 
     private long cumulativeStart = Long.MAX_VALUE;
     private long deltaStart = Long.MAX_VALUE;
     private long deltaEnd = Long.MAX_VALUE;
     private long time;
-    private boolean hasSums;
+    private boolean hasCumulativeSums;
     private boolean lacksStart;
 
     /** All times are multiples of this: a second, a millisecond, a tick, or 1. */
@@ -51,14 +56,19 @@ final class ProcessReader {
 
     private boolean hasRoundedDeltas = true;
 
-    ProcessReader(List<KeyValue> attributes) {
+    /** @param userAgent that of the request; it may be empty */
+    ProcessReader(List<KeyValue> attributes, String userAgent) {
         this.attributes = attributes;
         this.resource = Attributes.hash(attributes);
         this.id = value(OtlpNames.INSTANCE_ID) + value("faas.instance");
-        this.pid = value("process.pid");
+        this.pid = value(PID);
         this.isRandom = RANDOM.matcher(id).find();
         this.isUnique = isRandom
                 || (!pid.isEmpty() && HOSTS.stream().anyMatch(key -> !value(key).isEmpty()));
+        // A collector that scrapes copies the attributes of its target, and adds the scheme of its address.
+        this.isSdk = (!value("telemetry.sdk.name").isEmpty()
+                        || SDK.matcher(userAgent).find())
+                && (value("url.scheme") + value("http.scheme")).isEmpty();
     }
 
     /** Returns the value of an attribute; an empty text if there is none. */
@@ -80,7 +90,7 @@ final class ProcessReader {
     void add(PointPlace place, Temporality temporality, boolean isSinceStart) {
         long start = place.startNanos();
         time = Math.max(time, place.timeNanos());
-        hasSums |= temporality != Temporality.CURRENT;
+        hasCumulativeSums |= temporality == Temporality.CUMULATIVE;
         lacksStart |= temporality == Temporality.CUMULATIVE && start == 0;
         while (start % unit != 0 || place.timeNanos() % unit != 0) {
             unit = unit == SECOND ? MILLISECOND : unit == MILLISECOND ? TICK : 1;
@@ -99,7 +109,8 @@ final class ProcessReader {
         return isUnique || unit < MILLISECOND || (!id.isEmpty() && (unit < SECOND || deltaEnd == Long.MAX_VALUE));
     }
 
-    ExportingProcess finish(String job, List<Warning> warnings) {
+    /** @param fingerprint see {@link ExportedResource#fingerprint} */
+    ExportingProcess finish(String job, long fingerprint, List<Warning> warnings) {
         boolean isCumulative = cumulativeStart != Long.MAX_VALUE;
         long name = id.isEmpty() && pid.isEmpty() ? 0 : Hash64.of(id + "\n" + pid);
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
@@ -108,7 +119,8 @@ final class ProcessReader {
                 traits.add(trait);
             }
         }
-        boolean isAmbiguous = (hasSums && !isDistinct()) || (lacksStart && !isUnique);
+        // Cron starts many processes in one second. With a finer clock, the state machine warns when two meet.
+        boolean isAmbiguous = (hasCumulativeSums && unit == SECOND && !isDistinct()) || (lacksStart && !isUnique);
         return new ExportingProcess(
                 keys(Hash64.of(job), name),
                 resource,
@@ -119,10 +131,17 @@ final class ProcessReader {
                         .toList(),
                 name,
                 Utf16.cut(ControlCharacters.escape(value("host.name")), HOST_LENGTH_MAX),
+                parent(),
+                deltaEnd == Long.MAX_VALUE || isDistinct() ? 0 : fingerprint,
                 isCumulative ? cumulativeStart : Math.min(deltaStart, time),
                 time,
                 traits,
                 Warning.distinct(warnings, isAmbiguous ? List.of(new Warning(Warning.Kind.AMBIGUOUS, "")) : List.of()));
+    }
+
+    private int parent() {
+        String parentPid = value("process.parent_pid");
+        return parentPid.isEmpty() ? 0 : Attributes.shortHash(PID, parentPid);
     }
 
     private boolean has(Trait trait) {
@@ -133,8 +152,7 @@ final class ProcessReader {
             case CUMULATIVE -> cumulativeStart != Long.MAX_VALUE;
             case SIBLING -> false;
             case NANOSECONDS -> unit == 1 && cumulativeStart % MICROSECOND != 0;
-            case MARKS_UNKNOWN_STARTS ->
-                unit == 1 || (unit == TICK && value("telemetry.sdk.name").isEmpty());
+            case MARKS_UNKNOWN_STARTS -> unit == 1 || !isSdk;
         };
     }
 

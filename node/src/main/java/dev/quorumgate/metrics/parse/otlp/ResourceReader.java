@@ -37,6 +37,9 @@ final class ResourceReader {
     /** The name that SDKs use in the same case. */
     private static final String NO_SERVICE = "unknown_service";
 
+    /** Flink sends the whole count of a histogram with the start of its last interval. Each task has its own series, so that count is a level. */
+    private static final String FLINK_SCOPE = "flink.common.metrics";
+
     private final String job;
     private final ProcessReader process;
     private final List<Warning> warnings = new ArrayList<>();
@@ -55,25 +58,26 @@ final class ResourceReader {
         dev.quorumgate.proto.client.Metric read() throws InvalidPointException;
     }
 
-    private ResourceReader(List<KeyValue> attributes) {
-        this.process = new ProcessReader(attributes);
+    private ResourceReader(List<KeyValue> attributes, String userAgent) {
+        this.process = new ProcessReader(attributes, userAgent);
         String namespace = process.value("service.namespace");
         String service = process.value("service.name");
         this.job = (namespace.isEmpty() ? "" : namespace + "/") + (service.isEmpty() ? NO_SERVICE : service);
         this.fingerprint = process.resource();
     }
 
-    static ExportedResource read(ResourceMetrics sent) {
+    static ExportedResource read(ResourceMetrics sent, String userAgent) {
         List<KeyValue> attributes = sent.getResource().getAttributesList();
-        ResourceReader reader = new ResourceReader(attributes);
+        ResourceReader reader = new ResourceReader(attributes, userAgent);
         for (ScopeMetrics scope : sent.getScopeMetricsList()) {
             long ofScope = Hash64.mix(Hash64.of(scope.getScope().toByteArray()), Hash64.of(scope.getSchemaUrl()));
-            scope.getMetricsList().forEach(metric -> reader.read(metric, ofScope));
+            boolean isFlink = scope.getScope().getName().endsWith(FLINK_SCOPE);
+            scope.getMetricsList().forEach(metric -> reader.read(metric, ofScope, isFlink && metric.hasSummary()));
         }
         return new ExportedResource(
                 Utf16.cut(reader.job, NAME_LENGTH_MAX),
                 attributes,
-                reader.process.finish(reader.job, reader.warnings),
+                reader.process.finish(reader.job, reader.fingerprint, reader.warnings),
                 reader.families,
                 reader.refused,
                 reader.fingerprint,
@@ -81,10 +85,10 @@ final class ResourceReader {
     }
 
     /** Two instruments can differ only in their descriptions, so those are part of a stream. */
-    private void read(Metric metric, long ofScope) {
+    private void read(Metric metric, long ofScope, boolean isLevel) {
 
         FamilyMetadata metadata = metadataOf(metric);
-        Optional<Temporality> temporality = temporalityOf(metric);
+        Optional<Temporality> temporality = isLevel ? Optional.of(Temporality.CURRENT) : temporalityOf(metric);
         // A level ends with a point without a value, and a total stays.
         Stream<Point> points = pointsOf(metric)
                 .filter(point -> point.hasValue() || temporality.equals(Optional.of(Temporality.CURRENT)));
@@ -104,7 +108,7 @@ final class ResourceReader {
         points.forEachOrdered(point -> {
             try {
                 ExportedFamily.Point read = read(point, ofMetric, valueOf(point, metadata, temporality.orElseThrow()));
-                process.add(read.place(), temporality.orElseThrow(), !metric.hasGauge());
+                process.add(read.place(), temporality.orElseThrow(), !metric.hasGauge() && !isLevel);
                 valid.add(read);
             } catch (InvalidPointException e) {
                 refuse(metric, 1, String.valueOf(e.getMessage()));

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.restore;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes groups out of the trash, until the command has to pause. For one use. */
-final class RestoreExecutor {
+/** Takes groups out of the trash as log formats up to 8 do, which skip a group that was pushed again. For one use. */
+public final class Format8Restore {
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
     private final Command.Restore command;
 
-    RestoreExecutor(EntryContext entry, Caller caller, Command.Restore command) {
+    public Format8Restore(EntryContext entry, Caller caller, Command.Restore command) {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();
@@ -33,7 +33,7 @@ final class RestoreExecutor {
     }
 
     /** The groups get consecutive sequence numbers. */
-    Outcome apply() {
+    public Outcome apply() {
         long firstSequence = caller.sequence() + 1;
         Outcome.Restored total = Outcome.Restored.NOTHING;
         int done = 0;
@@ -74,20 +74,11 @@ final class RestoreExecutor {
         entry.work().excuseEarlierWork();
         delta.names().limitComparisons(true);
 
-        boolean wasStored = deleted.remains().place() == DeletedGroup.Place.STORED;
-        Refusal refusal =
-                wasStored ? store(deleted.group().toBuilder().key(target).build(), sequence) : null;
+        Refusal refusal = store(deleted.group().toBuilder().key(target).build(), sequence);
         if (refusal != null) {
             return refusal.reason();
         }
         entry.trash().remove(deleted);
-        new DeletedRuns(entry).restored(deleted.group(), deleted.remains());
-        if (!wasStored && deleted.group().families().size() > 0) {
-            // These metrics were in the trash before the group was retired.
-            entry.trash().add(deleted.group(), DeletedGroup.Remains.NONE, caller.sequence());
-        } else if (!wasStored) {
-            entry.history().removed(key);
-        }
         return null;
     }
 
@@ -98,11 +89,8 @@ final class RestoreExecutor {
     /** Stores a deleted group with its old times, and checks it like a push. Only the record of a failure or an expiry may exist under its key. */
     private @Nullable Refusal store(Group old, long sequence) {
         Group present = delta.group(old.key());
-        // Without a pace, only a push after its creation shows that a group is no one-off.
-        boolean hasRepeated = entry.format().keepsPace() && old.pace().isEmpty() && old.pushSequence() > old.since();
-        long since = hasRepeated ? sequence - 1 : sequence;
         Group restored = old.toBuilder()
-                .since(present == null ? since : present.since())
+                .since(present == null ? sequence : present.since())
                 .pushSequence(entry.format().deletesInSteps() ? sequence : 0)
                 .failure(present == null ? old.failure() : present.failure())
                 .families(GroupFamilies.none())

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.restore;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -26,17 +26,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Takes deleted series out of the trash, until the command has to pause. The result is as if they had not been deleted: totals that were
- * pushed meanwhile are added to them, and any other push of their metric replaces them. For one use.
- */
-final class SeriesRestoreExecutor {
+/** Takes deleted series out of the trash as log formats 7 and 8 do, which add to any present total. For one use. */
+public final class Format8SeriesRestore {
     // These limit one step of a restore, if the group has the family.
     private static final int SERIES_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
-
-    private static final Refusal NO_GROUP =
-            new Refusal(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first");
 
     private final EntryContext entry;
     private final Caller caller;
@@ -50,7 +44,7 @@ final class SeriesRestoreExecutor {
     private long restored;
     private long skipped;
 
-    SeriesRestoreExecutor(EntryContext entry, Caller caller, Command.RestoreSeries command) {
+    public Format8SeriesRestore(EntryContext entry, Caller caller, Command.RestoreSeries command) {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();
@@ -59,13 +53,13 @@ final class SeriesRestoreExecutor {
         this.key = delta.presentKey(command.key());
     }
 
-    Outcome apply() {
+    public Outcome apply() {
         DeletedGroup deleted = entry.trash().series(command.key(), command.deletion());
         if (deleted == null) {
             return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
         }
         if (!hasGroup()) {
-            return NO_GROUP.ofPushAt(0);
+            return UndoExecutor.NO_GROUP.ofPushAt(0);
         }
         GroupFamilies left = deleted.group().families();
         Deque<String> names = new ArrayDeque<>(left.names());
@@ -80,7 +74,7 @@ final class SeriesRestoreExecutor {
                 key = fitting;
                 present = successorOf(family);
             }
-            Refusal refusal = hasGroup() ? restore(family.with(some), present) : NO_GROUP;
+            Refusal refusal = hasGroup() ? restore(family.with(some), present) : UndoExecutor.NO_GROUP;
             if (refusal != null) {
                 return refusal.ofPushAt(0);
             }
@@ -93,9 +87,7 @@ final class SeriesRestoreExecutor {
             entry.trash().remove(deleted);
             return outcome();
         }
-        entry.trash()
-                .reduceSeries(
-                        new DeletedGroup(deleted.group().with(left), deleted.deletion(), deleted.deletedAtNanos()));
+        entry.trash().reduce(deleted.with(left));
         return new Outcome.Unfinished(command.deletion(), 0, outcome());
     }
 

@@ -1,0 +1,64 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.exports.ExportedGauges;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** On the leader: proposes to recount the sums of {@code gauges: sum} that still have the part of a silent process. For one thread. */
+public record LevelRecounter(
+        Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+    public static final long PAUSE_MILLIS = 10_000;
+
+    private static final Logger logger = LoggerFactory.getLogger(LevelRecounter.class);
+
+    /** Is to be called after each pause. It waits for its commands. */
+    public void run(Instant now) {
+        Groups view = latest.get();
+        if (view.format() < LogFormat.CHECKS || !view.rules().document().sumsGauges() || !leads.getAsBoolean()) {
+            return;
+        }
+        try {
+            view.byKey().forEachEntry((key, group) -> {
+                if (group.hasExports()) {
+                    view.rules().document().aggregationOf(key).ifPresent(rule -> recount(view, group, rule, now));
+                }
+            });
+        } catch (CompletionException e) {
+            logger.debug("sums are recounted later, when the cluster stores commands again", e);
+        }
+    }
+
+    private void recount(Groups view, Group group, Aggregation aggregation, Instant now) {
+        ExportedGauges gauges = new ExportedGauges(view.history().senders());
+        long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        SeriesChoice outdated = new SeriesChoice(group.key());
+        for (GroupFamily held : group.families().all()) {
+            MetricFamily family = held.family();
+            if (Increments.modeOf(family, aggregation, steps -> {}) == GaugeMode.SUM
+                    && gauges.modeOf(group.key(), family, GaugeMode.LAST) != GaugeMode.SUM) {
+                outdated.add(family, series -> gauges.needsRecount(family.name(), series, nowNanos));
+            }
+        }
+        if (outdated.count() > 0) {
+            append.apply(outdated.command(Command.SeriesAction.RECOUNT)).join();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.quorumgate.state.exports;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The export that has last replaced all series of a gauge, or {@link #ADDED}.
+ *
+ * @param run see {@link KnownProcess#run}
+ * @param timeNanos that of the export, which all its parts have
+ */
+record GaugeWrite(long run, long timeNanos) {
+    /** The gauge is the total of deltas. No run has this number. */
+    static final GaugeWrite ADDED = new GaugeWrite(0, 0);
+
+    static GaugeWrite decode(byte[] encoded) {
+        ByteBuffer in = ByteBuffer.wrap(encoded);
+        return new GaugeWrite(in.getLong(), in.getLong());
+    }
+
+    byte[] encode() {
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(run)
+                .putLong(timeNanos)
+                .array();
+    }
+}

@@ -1,0 +1,170 @@
+package dev.quorumgate.state.restore;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes groups and series out of the trash, until the command has to pause. {@link GroupMerge} decides what comes back. For one use. */
+public final class UndoExecutor {
+    static final Refusal NO_GROUP =
+            new Refusal(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first");
+
+    // These limit the series that one step compares with present ones. They belong to the format of the log.
+    private static final int SERIES_MAX = 1000;
+    private static final int BYTES_MAX = 128 << 10;
+
+    private final EntryContext entry;
+    private final Caller caller;
+    private final GroupsDelta delta;
+
+    /**
+     * The families of one step.
+     *
+     * @param left what stays in the trash for later steps
+     */
+    private record Part(List<GroupFamily> families, GroupFamilies left) {}
+
+    public UndoExecutor(EntryContext entry, Caller caller) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
+    }
+
+    /** The groups get consecutive sequence numbers. */
+    public Outcome groups(Command.Restore command) {
+        long firstSequence = caller.sequence() + 1;
+        Outcome.Restored total = Outcome.Restored.NOTHING;
+        int done = 0;
+        for (; done < command.keys().size() && !entry.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
+            GroupingKey key = command.keys().get(done);
+            Optional<String> denial = caller.rights().denial(Right.DELETE, key);
+            if (denial.isPresent()) {
+                return Outcome.Rejected.denied(denial.get());
+            }
+            Optional<Outcome.Restored> result = group(key, command, firstSequence + done);
+            if (result.isEmpty()) {
+                break;
+            }
+            total = total.plus(result.get());
+        }
+        entry.advanceSequence(command.keys().size());
+        return done < command.keys().size() ? new Outcome.Unfinished(firstSequence, done, total) : total;
+    }
+
+    /** Returns no result if the group needs a further step. */
+    private Optional<Outcome.Restored> group(GroupingKey key, Command.Restore command, long sequence) {
+        DeletedGroup deleted = entry.trash().group(key);
+        if (deleted == null) {
+            return skipped(key, "it is not in the trash");
+        }
+        entry.work().excuseEarlierWork();
+        entry.work().spendExcused(deleted.group().families().size(), 0);
+        Group present = targetOf(key);
+        if (deleted.isReplacedBy(present, delta.aggregationOfTotals(key).isPresent())) {
+            return skipped(key, "it was pushed again after its deletion");
+        }
+        boolean wasStored = deleted.remains().place() == DeletedGroup.Place.STORED;
+        Part part = wasStored ? nextPart(deleted, present) : new Part(List.of(), GroupFamilies.none());
+        if (wasStored || present.wasPushed()) {
+            EarlierGroup earlier = EarlierGroup.of(EarlierGroup.Source.DELETED_GROUP, deleted, part.families());
+            Refusal refusal = new GroupMerge(entry, earlier, sequence).apply(command.checked(), command.limits());
+            if (refusal != null) {
+                return skipped(key, refusal.reason());
+            }
+        }
+        if (part.left().size() > 0) {
+            entry.trash().reduce(deleted.with(part.left()));
+            return Optional.empty();
+        }
+        entry.trash().remove(deleted);
+        new ReturningRuns(entry.history()).putBack(deleted.group(), deleted.remains(), present.wasPushed());
+        if (!wasStored && deleted.group().families().size() > 0) {
+            // These metrics were in the trash before the group was retired.
+            entry.trash().add(deleted.group(), DeletedGroup.Remains.NONE, caller.sequence());
+        } else if (!wasStored) {
+            entry.history().removed(key);
+        }
+        return Optional.of(new Outcome.Restored(1, 0, ""));
+    }
+
+    private static Optional<Outcome.Restored> skipped(GroupingKey key, String reason) {
+        return Optional.of(new Outcome.Restored(0, 1, key + ": " + reason));
+    }
+
+    public Outcome series(Command.RestoreSeries command) {
+        DeletedGroup deleted = entry.trash().series(command.key(), command.deletion());
+        if (deleted == null) {
+            return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
+        }
+        if (!delta.groupOrEmpty(delta.presentKey(command.key()), 0).wasPushed()) {
+            return NO_GROUP.ofPushAt(0);
+        }
+        Part part = nextPart(deleted, targetOf(command.key()));
+        GroupMerge merge = new GroupMerge(
+                entry,
+                EarlierGroup.of(EarlierGroup.Source.DELETED_SERIES, deleted, part.families()),
+                caller.sequence());
+        Refusal refusal = merge.apply(command.checked(), command.limits());
+        if (refusal != null) {
+            return refusal.ofPushAt(0);
+        }
+        long all = part.families().stream().mapToLong(GroupFamily::metricCount).sum();
+        Outcome outcome =
+                new Outcome.SeriesChanged(command.deletion(), all - merge.replacedSeries(), merge.replacedSeries());
+        if (part.left().size() == 0) {
+            entry.trash().remove(deleted);
+            return outcome;
+        }
+        entry.trash().reduce(deleted.with(part.left()));
+        return new Outcome.Unfinished(command.deletion(), 0, outcome);
+    }
+
+    private Group targetOf(GroupingKey key) {
+        return delta.groupOrEmpty(entry.totals().targetOf(key), 0);
+    }
+
+    /** A family comes back at once, unless its series have to be compared with present ones. */
+    private Part nextPart(DeletedGroup deleted, Group present) {
+        boolean isSum = delta.aggregationOfTotals(deleted.key()).isPresent();
+        entry.work()
+                .spendExcused(
+                        deleted.group().families().size(),
+                        deleted.group().families().workToUnpack());
+        List<GroupFamily> now = new ArrayList<>();
+        List<GroupFamily> later = new ArrayList<>();
+        int seriesLeft = SERIES_MAX;
+        long bytesLeft = BYTES_MAX;
+        for (GroupFamily family : deleted.families()) {
+            GroupFamily stored = present.families().get(family.name());
+            if (stored == null || (!isSum && stored.pushedAtNanos() != family.pushedAtNanos())) {
+                now.add(family);
+            } else if (seriesLeft <= 0 || bytesLeft <= 0) {
+                later.add(family);
+            } else {
+                SeriesTree series = entry.totals().seriesOf(family);
+                SeriesTree some = series.first(seriesLeft, bytesLeft);
+                seriesLeft -= some.size();
+                bytesLeft -= some.byteCount();
+                now.add(family.with(some));
+                if (some.size() < series.size()) {
+                    later.add(family.with(series.without(some, entry.totals()::spend)));
+                }
+            }
+        }
+        return new Part(now, GroupFamilies.of(later));
+    }
+}

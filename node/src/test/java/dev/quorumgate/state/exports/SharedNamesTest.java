@@ -1,0 +1,93 @@
+package dev.quorumgate.state.exports;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Outcome;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the timer that one team exports never makes the push of another team fail. */
+class SharedNamesTest {
+    private static final GroupingKey OTHER = GroupingKey.ofJob("other");
+    private static final String SUMMARY = "# TYPE call summary\ncall{quantile=\"0.5\"} 2\ncall_sum 6\ncall_count 3\n";
+
+    private final ExportingJob etl = new ExportingJob();
+
+    private void timer(List<Double> bounds) {
+        assertThat(etl.run(histogram("call", CUMULATIVE, buckets(bounds, List.of(1, 3)))))
+                .isEmpty();
+    }
+
+    private Outcome push(String body) {
+        return etl.node.replica.run(TestRules.put(OTHER, body));
+    }
+
+    @Test
+    void aTimerWithoutBucketsBecomesASummaryAndKeepsItsTotal() {
+        timer(List.of());
+        var created = etl.node.total("etl", "call").getHistogram().getCreatedTimestamp();
+
+        assertThat(push(SUMMARY)).isEqualTo(Outcome.ACCEPTED);
+        etl.node.replica.restart();
+        timer(List.of());
+
+        assertThat(etl.node.total("other", "call").getSummary().getQuantileCount())
+                .isOne();
+        assertThat(etl.node.total("etl", "call").getSummary().getSampleCount()).isEqualTo(4);
+        assertThat(etl.node.total("etl", "call").getSummary().getCreatedTimestamp())
+                .isEqualTo(created);
+        assertThat(Objects.requireNonNull(etl.node.latest().byName().get("call"))
+                        .withheldCount())
+                .isZero();
+    }
+
+    @Test
+    void aTimerKeepsItsBucketsAndTheSummaryIsWarnedOfItsQuantiles() {
+        timer(List.of(2.0));
+
+        assertThat(push(SUMMARY))
+                .isInstanceOf(Outcome.Accepted.class)
+                .asString()
+                .contains("only _count and _sum");
+        assertThat(etl.node.total("etl", "call").getHistogram().getBucket(0).getCumulativeCount())
+                .isOne();
+        assertThat(etl.node.total("other", "call").getHistogram().getSampleCount())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void anExportedSummaryBecomesAHistogram() {
+        etl.run(ExportingJob.summary("call"));
+
+        assertThat(
+                        push(
+                                "# TYPE call histogram\ncall_bucket{le=\"1\"} 1\ncall_bucket{le=\"+Inf\"} 3\ncall_sum 6\ncall_count 3\n"))
+                .isEqualTo(Outcome.ACCEPTED);
+        assertThat(etl.node.total("etl", "call").getHistogram().getSampleSum()).isEqualTo(100);
+    }
+
+    @Test
+    void aRefusedPushLeavesTheTimerAsItIs() {
+        timer(List.of());
+        etl.run(TestExports.gauge("size", 1));
+
+        assertThat(push(SUMMARY + "# TYPE size counter\nsize 1\n")).isInstanceOf(Outcome.Rejected.class);
+        assertThat(etl.node.total("etl", "call").hasHistogram()).isTrue();
+    }
+
+    @Test
+    void twoPushesStillConflict() {
+        etl.node.replica.run(TestRules.put(
+                GroupingKey.ofJob("etl"),
+                "# TYPE call histogram\ncall_bucket{le=\"+Inf\"} 3\ncall_sum 6\ncall_count 3\n"));
+
+        assertThat(push(SUMMARY)).isInstanceOf(Outcome.Rejected.class);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.quorumgate.state.exports;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.StoreLimits;
+import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: after an undo, each kind of exported value is what it would be without the deletion. */
+class UndoOfExportsTest {
+    private static final GroupingKey KEY = GroupingKey.ofJob("etl");
+
+    private final ExportingJob etl = new ExportingJob();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grace: 1h", "aggregate: true, gauges: {inflight: sum}"})
+    void totalsAreAddedAndNewerLevelsWin(String rule) {
+        etl.rule(rule);
+        long start = etl.after(0);
+        etl.run(
+                counter("rows", DELTA, 100),
+                counter("errors", DELTA, 7),
+                upDown("queued", DELTA, 100),
+                gauge("fill", 9),
+                counter("system.cpu.time", CUMULATIVE, 3800));
+        etl.export("id=p", start, etl.after(1), upDown("inflight", CUMULATIVE, 128));
+        etl.node.replica.run(new Command.Delete(KEY));
+        etl.run(
+                counter("rows", DELTA, 5),
+                upDown("queued", DELTA, -5),
+                gauge("fill", 1),
+                counter("system.cpu.time", CUMULATIVE, 3801));
+        etl.export("id=p", start, etl.after(1), upDown("inflight", CUMULATIVE, 120));
+
+        assertThat(etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED)))
+                .isEqualTo(new Outcome.Restored(1, 0, ""));
+
+        assertThat(Stream.of("rows_total", "errors_total", "queued", "fill", "system_cpu_time_total", "inflight")
+                        .map(etl::value))
+                .containsExactly(105.0, 7.0, 95.0, 1.0, 3801.0, 120.0);
+        assertThat(etl.node.latest().history().trash().byKey().size()).isZero();
+    }
+
+    @Test
+    void manySeriesComeBackInStepsWhileTheyAreCounted() {
+        NumberDataPoint.Builder[] points = IntStream.range(0, 20_000)
+                .mapToObj(i -> TestExports.point(1, "i=" + i))
+                .toArray(NumberDataPoint.Builder[]::new);
+        etl.run(counter("rows", DELTA, points));
+        etl.node.replica.run(new Command.Delete(KEY));
+        etl.run(counter("rows", DELTA, points));
+        int entries = etl.node.replica.log().size();
+
+        assertThat(etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED)))
+                .isEqualTo(new Outcome.Restored(1, 0, ""));
+
+        assertThat(etl.node.replica.log().size() - entries).isGreaterThan(10);
+        MetricFamily rows =
+                etl.node.latest().family(KEY, "rows_total").orElseThrow().family();
+        assertThat(rows.metricCount()).isEqualTo(20_000);
+        for (MetricCursor series = rows.cursor(); series.nextMetric(); ) {
+            assertThat(Gains.decode(series.value()).getCounter().getValue()).isEqualTo(2);
+        }
+    }
+}
