@@ -13,6 +13,7 @@ import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.proxy.EmptySite;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -45,11 +46,22 @@ class OtlpSendersTest {
     void forkedWorkersGiveTheTruthOrAWarning(TestRun run) throws Exception {
         Gateway node = run.cluster().nodes(1).start().leader().gateway();
 
-        export(node, ClientTools.pythonWorkers("otel-python-new"), "new", "cumulative", "");
-        export(node, ClientTools.pythonWorkers("otel-python"), "deltas", "delta", "");
-        export(node, ClientTools.pythonWorkers("otel-python"), "old", "cumulative", "");
+        List<String> naming = new ArrayList<>(List.of("env", "OTEL_EXPERIMENTAL_RESOURCE_DETECTORS=process"));
+        naming.addAll(ClientTools.pythonWorkers("otel-python-new", "workers.py"));
 
-        assertThat(read(node, "/metrics?collect[]=pushed")).contains("job=\"new\"} 110\n", "job=\"deltas\"} 110\n");
+        export(node, ClientTools.pythonWorkers("otel-python-new", "pool.py"), "before", "cumulative", "");
+        export(node, naming, "named", "cumulative", "");
+        export(node, ClientTools.pythonWorkers("otel-python-new", "workers.py"), "unnamed", "cumulative", "");
+        export(node, ClientTools.pythonWorkers("otel-python", "workers.py"), "deltas", "delta", "");
+        export(node, ClientTools.pythonWorkers("otel-python", "workers.py"), "old", "cumulative", "");
+
+        assertThat(read(node, "/metrics?collect[]=pushed"))
+                .contains(
+                        "job=\"before\"} 4000\n",
+                        "job=\"named\"} 110\n",
+                        "job=\"deltas\"} 110\n",
+                        "job=\"unnamed\"} 1110\n");
+        assertThat(read(node, "/api/v2/jobs?job=unnamed")).contains("a value that this one has inherited counts again");
         assertThat(read(node, "/api/v2/jobs?job=old"))
                 .contains("as after a fork")
                 .doesNotContain("\"failing\"");

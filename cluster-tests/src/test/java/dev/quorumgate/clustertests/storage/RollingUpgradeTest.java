@@ -15,6 +15,7 @@ import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.state.command.LogFormat;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -70,6 +71,9 @@ class RollingUpgradeTest {
         Client deltas = client((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
         Client cumulatives = client((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
 
+        // These were added up before the upgrade, and are a level after it.
+        Client ofAHost = client(deltasInARow("system_cpu_time", start));
+
         for (ClusterNode node : cluster.all()) {
             inService = cluster.except(node);
             awaitMoreRequests();
@@ -94,6 +98,9 @@ class RollingUpgradeTest {
         assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.count() % 256);
         assertThat(scrape.valueOf("delta_total")).isEqualTo(deltas.count());
         assertThat(scrape.valueOf("cumulative_total")).isEqualTo(cumulatives.count());
+        if (revision.equals(OF_FORMAT_8)) { // format 7 knows no processes, so the next one begins its level again
+            assertThat(scrape.valueOf("system_cpu_time_total")).isEqualTo(ofAHost.count());
+        }
         run.note("acknowledged requests of each client: "
                 + clients.stream().map(Client::count).toList());
     }
@@ -141,6 +148,31 @@ class RollingUpgradeTest {
         cluster.cli().require("verify");
     }
 
+    @Test
+    void aScheduleThatTheOldVersionStoredComesBackFromTheTrashAndFromItsBackup(TestRun run) throws Exception {
+        TestCluster cluster = startWithRules(run, OlderBuild.of(OF_FORMAT_8));
+        Waiting.untilAsserted("the old version has stored the schedule", () -> {
+            ping(cluster.node("n1"), "db-1?expected_every=1h");
+            assertNextInterval(cluster, 3600);
+        });
+        String backup = Files.createDirectories(run.folder("backups"))
+                .resolve("old.qgb")
+                .toString();
+        cluster.cli().require("backup", "save", backup);
+        for (ClusterNode node : cluster.all()) {
+            restart(cluster, node, Program.QUORUMGATE);
+        }
+        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+
+        cluster.cli().require("wipe", "--yes");
+        cluster.cli().require("group", "restore", "--since=10m");
+        assertNextInterval(cluster, 3600);
+
+        cluster.cli().require("wipe", "--yes");
+        cluster.cli().require("import", backup, "--job=backup");
+        assertNextInterval(cluster, 3600);
+    }
+
     private static void ping(ClusterNode node, String rest) throws Exception {
         assertThat(node.gateway().get("/ping/job/backup/instance/" + rest).text())
                 .isEqualTo("OK");
@@ -183,6 +215,16 @@ class RollingUpgradeTest {
             throws Exception {
         return gateway.post(
                 "/v1/metrics", "application/json", EXPORT.formatted(name, temporality, value, startNanos, nowNanos()));
+    }
+
+    /** Each delta starts where the previous one has ended, as those of one process do. */
+    private static Request deltasInARow(String name, long startNanos) {
+        long[] end = {startNanos};
+        return (gateway, n) -> {
+            long begin = end[0];
+            end[0] = nowNanos();
+            return gateway.post("/v1/metrics", "application/json", EXPORT.formatted(name, DELTA, 1, begin, end[0]));
+        };
     }
 
     private static long nowNanos() {

@@ -146,13 +146,25 @@ public final class ClientTools {
         return command;
     }
 
-    /** Returns the command for forking workers, with the library {@code otel-python} or {@code otel-python-new}. */
-    public static List<String> pythonWorkers(String library) throws IOException, InterruptedException {
+    /** Returns the command for {@code Flink.java} or {@code SpringBatch.java}, with the library {@code flink} or {@code spring}. */
+    public static List<String> framework(String library, String program, String... arguments)
+            throws IOException, InterruptedException {
+        Path folder = Files.createDirectories(Build.target().resolve("clients").resolve(library));
+        String classPath = folder + ":" + fetch(library) + "/*";
+        compile(program, classPath, folder);
+        return Stream.concat(
+                        Stream.of(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath, program),
+                        Arrays.stream(arguments))
+                .toList();
+    }
+
+    /** Returns the command for a program that forks workers, with the library {@code otel-python} or {@code otel-python-new}. */
+    public static List<String> pythonWorkers(String library, String program) throws IOException, InterruptedException {
         return List.of(
                 "env",
                 "PYTHONPATH=" + fetch(library),
                 fetch("otel-python") + "/bin/python",
-                CLIENTS.resolve("python/workers.py").toString());
+                CLIENTS.resolve("python").resolve(program).toString());
     }
 
     /** Once for each run of the tests, because compiling takes longer than pushing. */

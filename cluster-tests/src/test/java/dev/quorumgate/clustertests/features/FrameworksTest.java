@@ -1,0 +1,145 @@
+package dev.quorumgate.clustertests.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: the recipes of {@code docs/frameworks.md} work. Method: each runs with the real framework, and only its address is replaced. */
+@ClusterTest
+@Tag("long")
+class FrameworksTest {
+    private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** A node with the rules of a recipe, and the file with its settings for the framework. */
+    private record Recipe(Gateway node, Path settings) {
+        static Recipe start(TestRun run, String heading, String file) throws Exception {
+            String page = Files.readString(Build.root().resolve("docs/frameworks.md"));
+            List<String> blocks = YAML.matcher(page.substring(page.indexOf("### " + heading)))
+                    .results()
+                    .map(block -> block.group(1))
+                    .toList();
+            TestCluster cluster = run.cluster().nodes(1).start();
+            cluster.cli().applyRules(blocks.get(1));
+            Gateway node = cluster.leader().gateway();
+            Path settings = Files.createDirectories(run.folder("settings")).resolve(file);
+            Files.writeString(
+                    settings, blocks.get(0).replace("gateway:9091", node.url().replace("http://", "")));
+            return new Recipe(node, settings);
+        }
+
+        NodeProcess startFlink(TestRun run) throws Exception {
+            NodeProcess flink = run.process(
+                    "flink", ClientTools.framework("flink", "Flink", String.valueOf(settings.getParent()), "4"));
+            flink.start();
+            return flink;
+        }
+
+        void runSpring(boolean fails) throws Exception {
+            Shell.Result result = Shell.run(ClientTools.framework(
+                    "spring", "SpringBatch", "--spring.config.location=" + settings, "--fail=" + fails));
+            assertThat(result.succeeded()).as(result.output()).isEqualTo(!fails);
+        }
+
+        /** Returns the sum of all series of a metric. */
+        double sum(String name) throws Exception {
+            return node.scrapePushed()
+                    .text()
+                    .lines()
+                    .filter(line -> line.startsWith(name + "{"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
+        }
+
+        JsonObject onlyJob() throws Exception {
+            JsonArray jobs = JsonParser.parseString(node.get("/api/v2/jobs").text())
+                    .getAsJsonObject()
+                    .getAsJsonArray("jobs");
+            assertThat(jobs).hasSize(1);
+            return jobs.get(0).getAsJsonObject();
+        }
+
+        void assertState(String state) throws Exception {
+            JsonObject job = onlyJob();
+            assertThat(job.get("state").getAsString()).as("%s", job).isEqualTo(state);
+            assertThat(job.getAsJsonArray("warnings")).isEmpty();
+        }
+
+        void await(String what, Callable<Boolean> condition) {
+            Awaitility.await(what)
+                    .atMost(PATIENCE)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(condition);
+        }
+    }
+
+    @Test
+    void theGroupOfAKilledFlinkProcessExpires(TestRun run) throws Exception {
+        Recipe recipe = Recipe.start(run, "Flink with the Pushgateway reporter", "config.yaml");
+        NodeProcess flink = recipe.startFlink(run);
+
+        recipe.await("all rows are counted", () -> recipe.sum("flink_taskmanager_job_task_operator_rows") == 1000);
+        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rowSize_count"))
+                .isEqualTo(1000);
+        flink.kill();
+
+        recipe.await("the group has expired", () -> recipe.sum("push_time_seconds") == 0);
+        assertThat(recipe.node.get("/api/v2/jobs").text())
+                .doesNotContain("\"state\":\"overdue\"", "\"state\":\"failing\"");
+    }
+
+    @Test
+    void flinkCountsEachRowOnceOverOtlp(TestRun run) throws Exception {
+        Recipe recipe = Recipe.start(run, "Flink with OTLP", "config.yaml");
+        recipe.startFlink(run);
+
+        recipe.await(
+                "all rows are counted", () -> recipe.sum("flink_taskmanager_job_task_operator_rows_total") >= 1000);
+        double counted = recipe.sum("push_time_seconds");
+        recipe.await("Flink has exported twice more", () -> recipe.sum("push_time_seconds") > counted + 15);
+
+        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rows_total")).isEqualTo(1000);
+        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rowSize_count"))
+                .isEqualTo(1000);
+        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rowSize_sum"))
+                .isEqualTo(8000);
+        assertThat(recipe.onlyJob().getAsJsonArray("warnings")).isEmpty();
+        assertThat(recipe.onlyJob().getAsJsonArray("runs")).hasSize(1);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"the Pushgateway reporter, 1000", "OTLP, 3000"})
+    void springBatchShowsItsRowsAndItsLastResult(String way, int rows, TestRun run) throws Exception {
+        Recipe recipe = Recipe.start(run, "Spring Batch with " + way, "application.yml");
+
+        recipe.runSpring(false);
+        recipe.assertState("ok");
+        recipe.runSpring(true);
+        recipe.assertState("failing");
+        recipe.runSpring(false);
+        recipe.assertState("ok");
+
+        assertThat(recipe.sum("rows_total")).isEqualTo(rows);
+    }
+}
