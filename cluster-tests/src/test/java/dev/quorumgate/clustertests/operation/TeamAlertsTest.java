@@ -53,7 +53,7 @@ class TeamAlertsTest {
         Waiting.untilAsserted(
                 "the guess is routed to nobody",
                 () -> assertThat(curl("http://" + alertmanager + "/api/v2/alerts?filter=pushed_job%3Dinvoices"))
-                        .contains("\"receivers\":[{\"name\":\"nobody\"}]"));
+                        .contains("\"receivers\":[{\"name\":\"discard\"}]"));
         String ping = cluster.followers().get(0).gateway().url() + "/ping/job/";
 
         curl(ping + "dump/team/payments/instance/db-1/113");

@@ -6,7 +6,6 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.LabelMatcher;
@@ -114,18 +113,9 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
 
     /** Returns whether a rule that names the job is left without a group. */
     boolean staysExpected(Rules rules, List<GroupingKey> retired, List<GroupingKey> remaining) {
-        for (int i = 0; i < rules.list().size(); i++) {
-            Rule rule = rules.list().get(i);
-            if (rule.expectedJob().equals(Optional.of(job))
-                    && (check.isEmpty() || retired.stream().anyMatch(rule.selector()::matches))
-                    && remaining.stream().noneMatch(rule.selector()::matches)) {
-                GroupingKey key = rule.selector().commonKey();
-                boolean isOverridden = rule.selector().matches(key) && rules.positionOf(key, Rule::timing) != i;
-                if (!isOverridden) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return rules.positionsExpecting(job).stream()
+                .map(position -> rules.list().get(position).selector())
+                .anyMatch(selector -> (check.isEmpty() || retired.stream().anyMatch(selector::matches))
+                        && remaining.stream().noneMatch(selector::matches));
     }
 }

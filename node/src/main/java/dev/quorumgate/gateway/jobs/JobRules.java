@@ -10,7 +10,6 @@ import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,16 +104,11 @@ final class JobRules {
         if (!document().expectedJobs().contains(job)) {
             return List.of();
         }
-        List<Naming> naming = new ArrayList<>();
-        for (int i = 0; i < document().list().size(); i++) {
-            Rule rule = document().list().get(i);
-            if (rule.expectedJob().equals(Optional.of(job))) {
-                GroupingKey key = rule.selector().commonKey();
-                if (!rule.selector().matches(key) || document().positionOf(key, Rule::timing) == i) {
-                    naming.add(new Naming(rule.selector(), policyOf(key, i, JobSettings.NONE)));
-                }
-            }
-        }
-        return naming;
+        return document().positionsExpecting(job).stream()
+                .map(position -> {
+                    GroupSelector selector = document().list().get(position).selector();
+                    return new Naming(selector, policyOf(selector.commonKey(), position, JobSettings.NONE));
+                })
+                .toList();
     }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -229,5 +230,18 @@ public final class Rules {
     @Override
     public String toString() {
         return rules + " " + access;
+    }
+
+    /** Returns the positions of the rules that expect this job by its name, without those that an earlier one overrides. */
+    public List<Integer> positionsExpecting(String job) {
+        return IntStream.range(0, rules.size())
+                .filter(i -> rules.get(i).expectedJob().equals(Optional.of(job)))
+                .filter(i -> {
+                    GroupSelector selector = rules.get(i).selector();
+                    return !selector.matches(selector.commonKey())
+                            || positionOf(selector.commonKey(), Rule::timing) == i;
+                })
+                .boxed()
+                .toList();
     }
 }
