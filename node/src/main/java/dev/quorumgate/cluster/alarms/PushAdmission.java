@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.alarms;
 
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.state.command.TableRoom;
@@ -22,7 +23,6 @@ public final class PushAdmission implements WriteAdmission {
     private final Runnable askOthers;
     private volatile TableRoom roomOfOthers = TableRoom.UNLIMITED;
 
-    private volatile long unpackedBytesOfOthers = Long.MAX_VALUE;
     private volatile Optional<String> own = Optional.empty();
     private volatile Decision received = new Decision(false, -1, System.nanoTime());
 
@@ -63,15 +63,11 @@ public final class PushAdmission implements WriteAdmission {
      */
     void fitTables(List<NodeReport.Heap> heaps, TableRoom forUnknown) {
         roomOfOthers = heaps.stream().map(this::roomIn).reduce(forUnknown, TableRoom::min);
-        unpackedBytesOfOthers = heaps.stream()
-                .mapToLong(heap -> heap.plan().unpackedBytesMax())
-                .min()
-                .orElse(Long.MAX_VALUE);
     }
 
     @Override
     public long unpackedBytesMax() {
-        return Math.min(ownHeap.get().plan().unpackedBytesMax(), unpackedBytesOfOthers);
+        return HeapPlan.unpackedBytesMax(tableRoom());
     }
 
     private TableRoom roomIn(NodeReport.Heap heap) {

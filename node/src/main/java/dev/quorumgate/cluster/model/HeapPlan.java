@@ -118,7 +118,12 @@ public record HeapPlan(long heapBytes) {
 
     /** Returns the size that a packed command may have when it is unpacked. A member holds it twice: as it is stored now, and as it will be. */
     public long unpackedBytesMax() {
-        return heapBytes / 8;
+        return unpackedBytesMax(tables(0, false));
+    }
+
+    /** The same for the member that has set this room, which is also known while that member is down. That is an eighth of its heap, unless it is tight. */
+    public static long unpackedBytesMax(TableRoom room) {
+        return 2 * room.trashBytes();
     }
 
     /** Returns the most that senders may take with this {@code --otlp.sender-memory}. A raised value takes room from the groups. */

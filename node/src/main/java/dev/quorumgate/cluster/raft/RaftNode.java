@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.GroupDigest;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.NoQuorumException;
@@ -243,7 +244,12 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
             return link.propose(leader.get(), proposal, false, handOnWithin);
         }
         try {
-            CommandCodec.check(proposal.entry());
+            // The check unpacks the entry. If this heap has no room for that, the leader refuses the entry anyway.
+            if (proposal.unpackedBytes()
+                    <= Math.max(
+                            settings.entryBytesMax(), HeapPlan.ofThisProcess().unpackedBytesMax())) {
+                CommandCodec.check(proposal.entry());
+            }
         } catch (IOException e) {
             String self = settings.self().name();
             // Only the leader can say this for sure: it may have a newer version than this node.

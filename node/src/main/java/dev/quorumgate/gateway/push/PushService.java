@@ -1,9 +1,11 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.request.Reason;
@@ -49,6 +51,7 @@ public final class PushService {
     private final GroupsReader reader;
     private final CommandAppender appender;
     private final ParseLimits limits;
+    private final BodyLimit bodyLimit;
     private final RefusalRecorder refusals;
 
     /**
@@ -65,6 +68,7 @@ public final class PushService {
         this.reader = reader;
         this.appender = appender;
         this.limits = new ParseLimits(memory, settings.bodyBytesMax());
+        this.bodyLimit = BodyLimit.of(settings.bodyBytesMax(), HeapPlan.ofThisProcess());
         this.refusals = new RefusalRecorder(reader, appender.log(), settings.names(), monitor);
     }
 
@@ -96,7 +100,7 @@ public final class PushService {
                 .thenCompose(allowed -> body.read()
                         .get()
                         .thenCompose(bytes ->
-                                usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage::takeBody))))
+                                usage.parse(bytes, () -> ping.outputIn(decode(client, bytes, body, usage::takeBody))))
                         .exceptionallyCompose(failure -> withoutOutput(refusal(failure), append)))
                 .thenCompose(append)
                 .exceptionally(
@@ -149,20 +153,21 @@ public final class PushService {
         ParseLimits.Usage usage = limits.usageOf(client);
         return requireRight(client, key)
                 .thenCompose(allowed -> body.read().get())
-                .thenCompose(bytes ->
-                        usage.parse(bytes, () -> command(client, push, decode(bytes, body, usage::take), usage)))
+                .thenCompose(bytes -> usage.parse(
+                        bytes, () -> command(client, push, decode(client, bytes, body, usage::take), usage)))
                 .thenCompose(append)
                 .thenApply(outcome -> result(key, outcome, usage))
                 .exceptionally(failure -> refused(refusal(failure).about(key), usage));
     }
 
-    private PushBody decode(ByteBuilder bytes, RawBody body, IntConsumer memory) {
+    private PushBody decode(Client client, ByteBuilder bytes, RawBody body, IntConsumer memory) {
+        BodyLimit limit = client.isOperator() ? new BodyLimit(settings.bodyBytesMax(), false) : bodyLimit;
         try {
-            return PushBody.decode(bytes.array(), bytes.length(), body.encoding(), settings.bodyBytesMax(), memory);
+            return PushBody.decode(bytes.array(), bytes.length(), body.encoding(), limit.bytes(), memory);
         } catch (MalformedPushException e) {
             throw malformed(e);
         } catch (BodyTooLargeException e) {
-            throw RequestException.bodyTooLarge(settings.bodyBytesMax());
+            throw limit.refusal();
         }
     }
 
@@ -237,7 +242,7 @@ public final class PushService {
                             .thenCompose(bytes -> usage.parse(
                                     bytes,
                                     () -> MultiPush.of(
-                                            read(parts, decode(bytes, body, usage::takeBody)),
+                                            read(parts, decode(client, bytes, body, usage::takeBody)),
                                             part -> commandOfPart(client, rights, part, usage))));
                 });
     }
@@ -278,7 +283,8 @@ public final class PushService {
                 .thenCompose(allowed -> body.read().get())
                 .thenCompose(bytes -> usage.parse(
                         bytes,
-                        () -> resources(client, encoding, userAgent, decode(bytes, body, usage::takeBody), usage)))
+                        () -> resources(
+                                client, encoding, userAgent, decode(client, bytes, body, usage::takeBody), usage)))
                 .thenCompose(resources -> resources.stream()
                         .map(resource -> store(client, resource))
                         .reduce((earlier, later) -> earlier.thenCombine(later, ExportResult::plus))

@@ -53,7 +53,7 @@ public record LevelRecounter(
         for (GroupFamily held : group.families().all()) {
             MetricFamily family = held.family();
             if (Increments.modeOf(family, aggregation, steps -> {}) == GaugeMode.SUM
-                    && gauges.modeOf(group.key(), family, GaugeMode.LAST) != GaugeMode.SUM) {
+                    && !gauges.isAdded(group.key(), family.name())) {
                 outdated.add(family, series -> gauges.needsRecount(family.name(), series, nowNanos));
             }
         }

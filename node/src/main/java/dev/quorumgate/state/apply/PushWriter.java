@@ -71,7 +71,7 @@ final class PushWriter {
                 entry.work().beginFurtherGroup();
             }
             SharedNames names = new SharedNames(entry, sequence);
-            Refusal refusal = write(names.fit(push), aggregation, sequence);
+            Refusal refusal = write(push.imported().isEmpty() ? names.fit(push) : push, aggregation, sequence);
             if (refusal == null && !names.warnings().isEmpty()) {
                 hint = hint.or(() ->
                         Optional.of(new Hint.Treatment(names.warnings().get(0).text())));

@@ -84,10 +84,12 @@ final class SharedNames {
 
     private MetricFamily fit(MetricFamily pushed, List<Group> holders) throws NotAddableException {
         boolean exportsHaveBuckets = false;
-        for (Group holder : holders) {
-            if (holder.hasExports() && !exportsHaveBuckets) {
-                exportsHaveBuckets = Distributions.hasBuckets(decoded(holder.metrics(pushed.name())));
-            }
+        boolean mayConvert = true;
+        for (int i = 0; i < holders.size() && !exportsHaveBuckets; i++) {
+            Group holder = holders.get(i);
+            MetricFamily held = holder.hasExports() ? decoded(holder.metrics(pushed.name())) : null;
+            exportsHaveBuckets = held != null && Distributions.hasBuckets(held);
+            mayConvert &= held != null && !Distributions.hasQuantiles(held);
         }
         if (exportsHaveBuckets) {
             if (Distributions.hasQuantiles(decoded(pushed))) {
@@ -96,7 +98,7 @@ final class SharedNames {
             return Distributions.asTheOther(pushed);
         }
         // A conflict with another push is refused, as in the Pushgateway.
-        if (holders.stream().allMatch(Group::hasExports)) {
+        if (mayConvert) {
             for (Group holder : holders) {
                 convert(holder, Objects.requireNonNull(holder.families().get(pushed.name())));
             }

@@ -378,7 +378,13 @@ public final class GroupsDelta {
     /** Removes the families of a group, and keeps its times. */
     public void expire(Group group, long renewedNanos) {
         removeFamilies(group);
-        putGroup(group.toBuilder().expired().renewed(renewedNanos).build());
+        // An undo takes a source for the sign of a PUT that came later.
+        RecentPushers sources = format.mergesOnUndo() ? RecentPushers.NONE : group.sources();
+        putGroup(group.toBuilder()
+                .expired()
+                .sources(sources)
+                .renewed(renewedNanos)
+                .build());
     }
 
     public void remove(Group group) {

@@ -5,14 +5,13 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.senders.Senders;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** Says how exports have made the gauges of a view, which their stored series do not show. */
 public record ExportedGauges(Senders senders) {
     /** Returns how an earlier value of a stored gauge combines with the present one. Deltas are added, and a sum of levels is complete already. */
     public GaugeMode modeOf(GroupingKey key, MetricFamily present, GaugeMode byRule) {
-        if (ProcessTables.gaugeWriteIn(senders, key, present.name()).equals(Optional.of(GaugeWrite.ADDED))) {
+        if (isAdded(key, present.name())) {
             return GaugeMode.SUM;
         }
         MetricCursor first = present.cursor();
@@ -23,12 +22,15 @@ public record ExportedGauges(Senders senders) {
         return isSumOfLevels ? GaugeMode.LAST : byRule;
     }
 
-    /** Returns whether the current series of a cursor is a sum of levels that differs from its recent parts. */
+    /** Returns whether the last export of a gauge has added deltas to it. */
+    public boolean isAdded(GroupingKey key, String name) {
+        return ProcessTables.gaugeWriteIn(senders, key, name).equals(Optional.of(GaugeWrite.ADDED));
+    }
+
+    /** Returns whether the current series of a cursor is a sum of levels that has the part of a silent process. */
     public boolean needsRecount(String name, MetricCursor series, long nowNanos) {
         return ProcessTables.partsIn(senders, name, series.labels())
-                .map(parts ->
-                        LevelSums.valueOf(LevelSums.recent(parts, nowNanos).toList()))
-                .filter(value -> !Arrays.equals(value, series.value()))
+                .filter(parts -> LevelSums.recent(parts, nowNanos).count() < parts.size())
                 .isPresent();
     }
 }

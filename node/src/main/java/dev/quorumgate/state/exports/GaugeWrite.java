@@ -3,7 +3,7 @@ package dev.quorumgate.state.exports;
 import java.nio.ByteBuffer;
 
 /**
- * The export that has last replaced all series of a gauge, or {@link #ADDED}.
+ * The export that has last replaced all series of a gauge, or one of the two constants.
  *
  * @param run see {@link KnownProcess#run}
  * @param timeNanos that of the export, which all its parts have
@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
 record GaugeWrite(long run, long timeNanos) {
     /** The gauge is the total of deltas. No run has this number. */
     static final GaugeWrite ADDED = new GaugeWrite(0, 0);
+
+    /** The gauge was the total of deltas, and is a level now. */
+    static final GaugeWrite SET = new GaugeWrite(0, 1);
 
     static GaugeWrite decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded);

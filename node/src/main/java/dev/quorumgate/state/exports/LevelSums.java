@@ -62,21 +62,16 @@ record LevelSums(ProcessTables tables, long nowNanos, Consumer<Warning> warnings
         }
         List<LevelPart> kept = parts.subList(0, Math.min(parts.size(), PARTS_MAX));
         tables.putParts(name, labels, kept);
-        return valueOf(kept);
-    }
-
-    static Stream<LevelPart> recent(List<LevelPart> latestFirst, long nowNanos) {
-        return latestFirst.stream().takeWhile(part -> nowNanos - part.timeNanos() <= RECENT_NANOS);
-    }
-
-    /** Returns the encoded gauge. */
-    static byte[] valueOf(List<LevelPart> parts) {
         double sum = 0;
-        for (LevelPart part : parts) {
+        for (LevelPart part : kept) {
             sum += part.level();
         }
         Metric.Builder value = Metric.newBuilder();
         value.getGaugeBuilder().setValue(sum);
         return value.build().toByteArray();
+    }
+
+    static Stream<LevelPart> recent(List<LevelPart> latestFirst, long nowNanos) {
+        return latestFirst.stream().takeWhile(part -> nowNanos - part.timeNanos() <= RECENT_NANOS);
     }
 }

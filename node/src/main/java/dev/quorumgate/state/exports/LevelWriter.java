@@ -11,6 +11,7 @@ import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.Arrays;
 import java.util.Optional;
@@ -30,9 +31,19 @@ record LevelWriter(
         RunValues values,
         ExportedTotals totals) {
 
+    /** The work to find how a gauge was last written. This belongs to the format of the log. */
+    private static final long LOOK_UP_STEPS = 5;
+
     /** Returns a family after these points were written. It may have no series. */
     GroupFamily write(@Nullable GroupFamily stored, PlacedPoints sent, Temporality temporality)
             throws NotAddableException {
+        if (entry.format().mergesOnUndo()) {
+            entry.work().spendExcused(EntryWork.Kind.SENDERS, LOOK_UP_STEPS, 0);
+            if (new ExportedGauges(entry.history().senders())
+                    .isAdded(key, sent.family().name())) {
+                tables.gaugeWrites(key).put(sent.family().name(), GaugeWrite.SET);
+            }
+        }
         if (temporality == Temporality.DELTA) {
             PlacedPoints whole = new PlacedPoints(ProcessPoints.withSums(sent.family()), sent.places());
             // An export has only the series that have changed, so it cannot replace the others.

@@ -233,7 +233,10 @@ final class GroupMerge {
             return;
         }
         Increment byRule = Increment.of(family, aggregation);
-        if (byRule.replacesAll(present.family())) {
+        GaugeMode mode = entry.format().mergesOnUndo()
+                ? new ExportedGauges(entry.history().senders()).modeOf(group.key(), present.family(), byRule.mode())
+                : byRule.mode();
+        if (mode == GaugeMode.REPLACE && byRule.replacesAll(present.family())) {
             mergePlain(group, saved);
             return;
         }
@@ -243,9 +246,6 @@ final class GroupMerge {
         MetricFamily shared =
                 series.among(family, totals::spend).family(present.metadata()).joined();
         totals.spend(SERIES_STEPS * family.metricCount() + (family.byteCount() + shared.byteCount()) / 4);
-        GaugeMode mode = entry.format().mergesOnUndo()
-                ? new ExportedGauges(entry.history().senders()).modeOf(group.key(), shared, byRule.mode())
-                : byRule.mode();
         long savedAtNanos = switch (earlier.source()) {
             // Series with empty labels may have been merged into a total of any age, so they are never added.
             case BACKUP -> saved.equals(original) ? earlier.savedAtNanos() : Long.MAX_VALUE;

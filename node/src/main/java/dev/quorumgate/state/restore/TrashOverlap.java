@@ -2,12 +2,8 @@ package dev.quorumgate.state.restore;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.metrics.sum.GaugeMode;
-import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
-import dev.quorumgate.state.exports.ExportedGauges;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -20,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The deletions from a group that an import brings back. Their undo would add some counts a second time, so the imported series leave the trash.
  *
  * @param deletions the ids of the deletions of series. To find them takes a search of the whole trash
- * @param group the key whose deleted group loses its imported gauges. Its other totals show by their creation times whether they are back
+ * @param group the key, if a deleted group can be merged into the present one
  */
 record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
     static final TrashOverlap NONE = new TrashOverlap(List.of(), Optional.empty());
@@ -39,16 +35,7 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
             hadNewer |= remove(entry, entry.trash().series(id), imported, pushedAtNanos, false);
         }
         DeletedGroup whole = group.map(key -> entry.trash().group(key)).orElse(null);
-        if (whole != null && !GaugeMode.isIgnoredFor(imported.type()) && isAdded(entry, whole.key(), imported)) {
-            hadNewer |= remove(entry, whole, imported, pushedAtNanos, true);
-        }
-        return hadNewer;
-    }
-
-    private static boolean isAdded(EntryContext entry, GroupingKey key, MetricFamily gauge) {
-        GaugeMode byRule = Increment.of(gauge, entry.groups().aggregationOf(key).orElse(Aggregation.DEFAULT))
-                .mode();
-        return new ExportedGauges(entry.history().senders()).modeOf(key, gauge, byRule) == GaugeMode.SUM;
+        return remove(entry, whole, imported, pushedAtNanos, true) || hadNewer;
     }
 
     private static boolean remove(

@@ -206,6 +206,33 @@ class BackupImportTest {
     }
 
     @Test
+    void aTotalThatWasDeletedBeforeAndAfterItsImportComesBackOnce() throws Exception {
+        cluster.rule("aggregate: true");
+        Groups backup = post("rows_total 100;other 1");
+        wipe();
+        importAll(backup);
+        long deletion = cluster.delete(KEY, "rows_total", "").deletion();
+
+        run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
+        cluster.restore(KEY, deletion);
+
+        assertThat(cluster.samples()).containsExactly("other 1", "rows_total 100");
+    }
+
+    @Test
+    void aPostAfterTheExpiryOfAPutReplacesOnlyItsMetrics() {
+        cluster.rule("expire_after: 5s");
+        run(TestRules.put(KEY, "a 1\nb 1\n"));
+        cluster.pass(8);
+        assertThat(cluster.samples()).isEmpty();
+        post("b 2");
+
+        run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
+
+        assertThat(cluster.samples()).containsExactly("a 1", "b 2");
+    }
+
+    @Test
     void aLaterPostReplacesOnlyItsMetrics() throws Exception {
         Groups backup = post("a 1;b 1");
         wipe();

@@ -100,6 +100,10 @@ class LevelsTest {
         assertThat(recountAfter(200)).isZero();
         assertThat(etl.value("queued")).isEqualTo(5);
         assertThat(group().pushTimeNanos()).isEqualTo(pushTime);
+
+        etl.node.replica.run(TestRules.put(GroupingKey.ofJob("etl"), "inflight 5\n"));
+
+        assertThat(recountAfter(20)).isEqualTo(5);
     }
 
     private double recountAfter(long seconds) {

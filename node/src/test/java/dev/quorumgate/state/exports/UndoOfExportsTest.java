@@ -30,7 +30,8 @@ class UndoOfExportsTest {
     private final ExportingJob etl = new ExportingJob();
 
     @ParameterizedTest
-    @ValueSource(strings = {"grace: 1h", "aggregate: true, gauges: {inflight: sum}"})
+    @ValueSource(
+            strings = {"grace: 1h", "aggregate: true, gauges: {inflight: sum}", "aggregate: true, gauges: replace"})
     void totalsAreAddedAndNewerLevelsWin(String rule) {
         etl.rule(rule);
         long start = etl.after(0);
@@ -56,6 +57,18 @@ class UndoOfExportsTest {
                         .map(etl::value))
                 .containsExactly(105.0, 7.0, 95.0, 1.0, 3801.0, 120.0);
         assertThat(etl.node.latest().history().trash().byKey().size()).isZero();
+    }
+
+    @Test
+    void aGaugeThatHasBecomeALevelIsNotAdded() {
+        etl.run(upDown("queued", DELTA, 3));
+        etl.run(upDown("queued", CUMULATIVE, 7));
+        etl.node.replica.run(new Command.Delete(KEY));
+        etl.run(upDown("queued", CUMULATIVE, 7));
+
+        etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
+
+        assertThat(etl.value("queued")).isEqualTo(7);
     }
 
     @Test

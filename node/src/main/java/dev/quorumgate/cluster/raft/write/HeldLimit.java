@@ -10,6 +10,9 @@ final class HeldLimit {
     private static final int COMMANDS_MAX = 20_000;
     private static final int SMALL_BYTES = 64 << 10;
 
+    /** The client of a packed command still holds its families. Like a parser it borrows, so that a few large workers can push together. */
+    private static final int BORROWED_TIMES = 4;
+
     private final long bytesMax;
     private final AtomicInteger heldCommands = new AtomicInteger();
     private final AtomicLong smallBytes = new AtomicLong();
@@ -22,7 +25,7 @@ final class HeldLimit {
 
     /** Counts a command until it is answered. If there is no room for it, it fails at once. */
     void hold(HeldCommand held) {
-        int bytes = held.command().size();
+        int bytes = Math.max(held.command().size(), held.command().unpackedBytes() / BORROWED_TIMES);
         // Small commands are counted apart, so that large ones cannot crowd them out.
         AtomicLong ofItsSize = bytes <= SMALL_BYTES ? smallBytes : largeBytes;
         Futures.whenDone(held.outcome(), (done, failure) -> {
