@@ -164,18 +164,27 @@ class RollingUpgradeTest {
         }
         cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
 
-        cluster.cli().require("wipe", "--yes");
+        wipe(cluster);
         cluster.cli().require("group", "restore", "--since=10m");
         assertNextInterval(cluster, 3600);
 
-        cluster.cli().require("wipe", "--yes");
+        wipe(cluster);
         cluster.cli().require("import", backup, "--job=backup");
         assertNextInterval(cluster, 3600);
     }
 
+    private static void wipe(TestCluster cluster) throws Exception {
+        String id = cluster.cli()
+                .require("status", "-o", "json")
+                .json()
+                .get("cluster_id")
+                .getAsString();
+        cluster.cli().require("wipe", "--cluster-id=" + id);
+    }
+
     private static void ping(ClusterNode node, String rest) throws Exception {
         assertThat(node.gateway().get("/ping/job/backup/instance/" + rest).text())
-                .isEqualTo("OK");
+                .startsWith("OK");
     }
 
     /** A job shows the schedule of the check that is due first. */

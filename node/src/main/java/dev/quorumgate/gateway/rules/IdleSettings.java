@@ -75,6 +75,10 @@ public final class IdleSettings {
         rule.failedWhen()
                 .orElse(List.of())
                 .forEach(condition -> checkCondition(condition, "'" + condition.text() + "'" + ofRule));
+        rule.levels().orElse(List.of()).stream()
+                .filter(name -> view.byName().get(name) == null && view.byName().get(name + "_total") != null)
+                .forEach(name -> warnings.add("'" + name + "' in levels" + ofRule
+                        + "has no effect; a scrape shows that counter as " + name + "_total"));
         rule.lastSuccess().ifPresent(metric -> checkMetric(metric, "last_success" + ofRule));
         rule.aggregation().ifPresent(aggregation -> {
             aggregation.droppedLabels().stream()

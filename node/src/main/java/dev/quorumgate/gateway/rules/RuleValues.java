@@ -163,10 +163,8 @@ final class RuleValues {
 
     static Optional<String> metricPattern(Section.Text text) {
         return text.parsed(
-                value -> Optional.of(value)
-                        .filter(name ->
-                                name.matches("[\\w:*]{1,200}") && (name.endsWith("_total") || name.endsWith("*"))),
-                "the name of a counter as a scrape shows it, such as seen_total, or a pattern such as 'system_*'; write several as a list");
+                value -> Optional.of(value).filter(name -> name.matches("[\\w:*]{1,200}")),
+                "the name of a metric as a scrape shows it, such as seen_total or wait_seconds, or a pattern such as 'system_*'; write several as a list");
     }
 
     static Optional<Long> count(Section.Text text) {

@@ -49,7 +49,11 @@ public final class ParserMemory {
         this.labels = labels;
     }
 
-    /** @param take is called before memory is used, with the number of bytes, and may throw */
+    /**
+     * Charges what is known from the length of a body.
+     *
+     * @param take is called before memory is used, with the number of bytes, and may throw
+     */
     public static ParserMemory forBody(int length, LongConsumer take) {
         long worst = (long) (WORST_BYTES_PER_BYTE - 1) * length; // the body itself is counted already
         if (length <= SMALL_BODY_BYTES) {

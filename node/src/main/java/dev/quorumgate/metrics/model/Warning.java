@@ -35,7 +35,7 @@ public record Warning(Kind kind, String subject) {
         SAME_SERIES(
                 "several points become one series, which has only one value; give the instruments different names or attributes"),
         LEVEL_FELL(
-                "this metric is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set levels in a rule"),
+                "this metric is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set the rule key levels without it"),
         TOO_MANY_LEVELS(
                 "too many processes have a level, so the sum lacks the oldest ones; split the job with resource_labels"),
         INVALID("correct the program"),

@@ -11,6 +11,7 @@ import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.senders.KnownProcess;
+import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +141,8 @@ final class ProcessTables {
     }
 
     private static Optional<byte[]> valueIn(Senders all, long id, long key) {
-        return Optional.ofNullable(all.byId().get(id)).map(row -> row.values().get(key));
+        Sender row = all.byId().get(id);
+        return Optional.ofNullable(row == null ? null : row.values().get(key));
     }
 
     /** Returns whether a series was a level before this export. */

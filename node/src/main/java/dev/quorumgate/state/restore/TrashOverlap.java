@@ -34,7 +34,7 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
         for (long id : deletions) {
             hadNewer |= remove(entry, entry.trash().series(id), imported, pushedAtNanos, false);
         }
-        DeletedGroup whole = group.map(key -> entry.trash().group(key)).orElse(null);
+        DeletedGroup whole = group.isEmpty() ? null : entry.trash().group(group.get());
         return remove(entry, whole, imported, pushedAtNanos, true) || hadNewer;
     }
 

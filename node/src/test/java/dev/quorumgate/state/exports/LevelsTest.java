@@ -149,7 +149,7 @@ class LevelsTest {
     @ValueSource(booleans = {false, true})
     void aLevelCanHaveAnyType(boolean isDelta) {
         AggregationTemporality temporality = isDelta ? DELTA : CUMULATIVE;
-        etl.rule("levels: ['*']");
+        etl.rule("levels: [seen_total, open, wait, size, pause]");
         for (int run = 0; run < 3; run++) {
             etl.run(
                     counter("seen", temporality, 5),
