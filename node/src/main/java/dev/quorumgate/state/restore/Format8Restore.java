@@ -7,15 +7,12 @@ import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Takes groups out of the trash as log formats up to 8 do, which skip a group that was pushed again. For one use. */
@@ -32,25 +29,11 @@ public final class Format8Restore {
         this.command = command;
     }
 
-    /** The groups get consecutive sequence numbers. */
     public Outcome apply() {
-        long firstSequence = caller.sequence() + 1;
-        Outcome.Restored total = Outcome.Restored.NOTHING;
-        int done = 0;
-        for (; done < command.keys().size() && !entry.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
-            GroupingKey key = command.keys().get(done);
-            Optional<String> denial = caller.rights().denial(Right.DELETE, key);
-            if (denial.isPresent()) {
-                return Outcome.Rejected.denied(denial.get());
-            }
-            String obstacle = restore(key, firstSequence + done);
-            total = total.plus(
-                    obstacle == null
-                            ? new Outcome.Restored(1, 0, "")
-                            : new Outcome.Restored(0, 1, key + ": " + obstacle));
-        }
-        entry.advanceSequence(command.keys().size());
-        return done < command.keys().size() ? new Outcome.Unfinished(firstSequence, done, total) : total;
+        return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> {
+            String obstacle = restore(key, sequence);
+            return obstacle == null ? RestoreLoop.restored() : RestoreLoop.skipped(key, obstacle);
+        });
     }
 
     /** Returns why the group was not restored; null if it was. */

@@ -6,10 +6,8 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
@@ -18,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes groups and series out of the trash, until the command has to pause. {@link GroupMerge} decides what comes back. For one use. */
+/** Takes groups and series out of the trash, until the command has to pause. {@link GroupMerge} merges them into the present groups. For one use. */
 public final class UndoExecutor {
     static final Refusal NO_GROUP =
             new Refusal(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first");
@@ -44,38 +42,21 @@ public final class UndoExecutor {
         this.delta = entry.groups();
     }
 
-    /** The groups get consecutive sequence numbers. */
     public Outcome groups(Command.Restore command) {
-        long firstSequence = caller.sequence() + 1;
-        Outcome.Restored total = Outcome.Restored.NOTHING;
-        int done = 0;
-        for (; done < command.keys().size() && !entry.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
-            GroupingKey key = command.keys().get(done);
-            Optional<String> denial = caller.rights().denial(Right.DELETE, key);
-            if (denial.isPresent()) {
-                return Outcome.Rejected.denied(denial.get());
-            }
-            Optional<Outcome.Restored> result = group(key, command, firstSequence + done);
-            if (result.isEmpty()) {
-                break;
-            }
-            total = total.plus(result.get());
-        }
-        entry.advanceSequence(command.keys().size());
-        return done < command.keys().size() ? new Outcome.Unfinished(firstSequence, done, total) : total;
+        return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> group(key, command, sequence));
     }
 
     /** Returns no result if the group needs a further step. */
     private Optional<Outcome.Restored> group(GroupingKey key, Command.Restore command, long sequence) {
         DeletedGroup deleted = entry.trash().group(key);
         if (deleted == null) {
-            return skipped(key, "it is not in the trash");
+            return RestoreLoop.skipped(key, "it is not in the trash");
         }
         entry.work().excuseEarlierWork();
         entry.work().spendExcused(deleted.group().families().size(), 0);
         Group present = targetOf(key);
         if (deleted.isReplacedBy(present, delta.aggregationOfTotals(key).isPresent())) {
-            return skipped(key, "it was pushed again after its deletion");
+            return RestoreLoop.skipped(key, "it was pushed again after its deletion");
         }
         boolean wasStored = deleted.remains().place() == DeletedGroup.Place.STORED;
         Part part = wasStored ? nextPart(deleted, present) : new Part(List.of(), GroupFamilies.none());
@@ -83,7 +64,7 @@ public final class UndoExecutor {
             EarlierGroup earlier = EarlierGroup.of(EarlierGroup.Source.DELETED_GROUP, deleted, part.families());
             Refusal refusal = new GroupMerge(entry, earlier, sequence).apply(command.checked(), command.limits());
             if (refusal != null) {
-                return skipped(key, refusal.reason());
+                return RestoreLoop.skipped(key, refusal.reason());
             }
         }
         if (part.left().size() > 0) {
@@ -98,11 +79,7 @@ public final class UndoExecutor {
         } else if (!wasStored) {
             entry.history().removed(key);
         }
-        return Optional.of(new Outcome.Restored(1, 0, ""));
-    }
-
-    private static Optional<Outcome.Restored> skipped(GroupingKey key, String reason) {
-        return Optional.of(new Outcome.Restored(0, 1, key + ": " + reason));
+        return RestoreLoop.restored();
     }
 
     public Outcome series(Command.RestoreSeries command) {
