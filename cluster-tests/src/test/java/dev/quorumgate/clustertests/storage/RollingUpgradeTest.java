@@ -126,11 +126,7 @@ class RollingUpgradeTest {
 
     @Test
     void theScheduleOfAWholeJobStaysForChecksWithoutTheirOwn(TestRun run) throws Exception {
-        TestCluster cluster = startWithRules(run, OlderBuild.of(OF_FORMAT_8));
-        Waiting.untilAsserted("the old version has stored the schedule", () -> {
-            ping(cluster.node("n1"), "db-1?expected_every=1h");
-            assertNextInterval(cluster, 3600);
-        });
+        TestCluster cluster = startWithScheduleOfFormat8(run);
 
         for (ClusterNode node : cluster.all()) {
             ClusterNode upgraded = restart(cluster, node, Program.QUORUMGATE);
@@ -150,11 +146,7 @@ class RollingUpgradeTest {
 
     @Test
     void aScheduleThatTheOldVersionStoredComesBackFromTheTrashAndFromItsBackup(TestRun run) throws Exception {
-        TestCluster cluster = startWithRules(run, OlderBuild.of(OF_FORMAT_8));
-        Waiting.untilAsserted("the old version has stored the schedule", () -> {
-            ping(cluster.node("n1"), "db-1?expected_every=1h");
-            assertNextInterval(cluster, 3600);
-        });
+        TestCluster cluster = startWithScheduleOfFormat8(run);
         String backup = Files.createDirectories(run.folder("backups"))
                 .resolve("old.qgb")
                 .toString();
@@ -171,6 +163,15 @@ class RollingUpgradeTest {
         wipe(cluster);
         cluster.cli().require("import", backup, "--job=backup");
         assertNextInterval(cluster, 3600);
+    }
+
+    private static TestCluster startWithScheduleOfFormat8(TestRun run) throws Exception {
+        TestCluster cluster = startWithRules(run, OlderBuild.of(OF_FORMAT_8));
+        Waiting.untilAsserted("the old version has stored the schedule", () -> {
+            ping(cluster.node("n1"), "db-1?expected_every=1h");
+            assertNextInterval(cluster, 3600);
+        });
+        return cluster;
     }
 
     private static void wipe(TestCluster cluster) throws Exception {
