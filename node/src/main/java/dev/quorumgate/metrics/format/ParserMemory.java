@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the memory that a parser takes. A small body is charged its worst case in advance. A large one could never be parsed at that price, so it is
- * charged for what it has, and its series share equal labels. For one body.
+ * charged for its lines and labels, and its series share equal labels. For one body.
  */
 public final class ParserMemory {
     /** Memory for a byte of a body while it is parsed, nearly at worst: a body of nothing but short samples. */
@@ -31,7 +31,7 @@ public final class ParserMemory {
     private final LongConsumer take;
     private final @Nullable Map<LabelKey, Label> labels;
 
-    /** What is left of the worst case. */
+    /** The number of bytes that may still be charged before the worst case is reached. */
     private long bytesLeft;
 
     /** Comparable, so that labels with one hash code stay quick to find. */
@@ -50,7 +50,7 @@ public final class ParserMemory {
     }
 
     /**
-     * Charges what is known from the length of a body.
+     * Charges the memory that depends only on the length of a body.
      *
      * @param take is called before memory is used, with the number of bytes, and may throw
      */

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Applies a group of a backup, or a part of one. {@link GroupMerge} decides what comes back. For one use. */
+/** Applies a group of a backup, or a part of one. {@link GroupMerge} merges it into the present group. For one use. */
 public final class BackupImportExecutor {
     private final EntryContext entry;
     private final Caller caller;

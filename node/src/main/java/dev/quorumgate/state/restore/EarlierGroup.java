@@ -26,7 +26,7 @@ record EarlierGroup(
         long savedAtNanos,
         long oldestPushNanos) {
 
-    /** The source says what the present group can have of the earlier one. */
+    /** The source determines how the present group and the earlier one can overlap. */
     enum Source {
         /** The present group may be the same one, or have begun again. */
         BACKUP,

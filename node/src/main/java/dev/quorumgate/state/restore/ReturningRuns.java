@@ -4,7 +4,7 @@ import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 
-/** Puts back what a job had beside its stored groups. What it has got since then stays. */
+/** Restores the gone groups, the refusals and the settings of a job. Newer ones are kept. */
 record ReturningRuns(HistoryDelta history) {
     /** @param isStored whether a stored group has taken the runs */
     void putBack(Group group, DeletedGroup.Remains remains, boolean isStored) {

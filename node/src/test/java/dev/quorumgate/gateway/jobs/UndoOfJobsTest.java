@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: what brings a job back also brings back its runs and what it has stated about itself. */
+/** Goal: an undo of a job also restores its runs and the settings of its pings. */
 class UndoOfJobsTest {
     private static final String NIGHTLY = "/ping/job/backup/instance/db/0?expected_every=1h&grace=1m";
 

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a large body is charged for what it has, and never for more than the worst case. */
+/** Goal: a large body is charged for its lines and labels, and never for more than the worst case. */
 class ParserMemoryTest {
     private static final int BYTES = 2 << 20;
 
