@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.promises;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The intended differences from a build. Only a wrong result may be corrected, and each entry says why it was wrong. */
@@ -31,17 +32,23 @@ enum Correction {
     EXIT_CODE_AFTER_A_HOST(PromisesTest.FORMAT_8),
 
     /** A good run of several groups has the labels of the last one. It had those of an earlier one, if the last one only pushed. */
-    LAST_GROUP_OF_A_RUN(PromisesTest.FORMAT_8);
+    LAST_GROUP_OF_A_RUN(PromisesTest.FORMAT_8),
+    /** Deltas ignored {@code levels} and its default {@code system_*}, so each run added a host's whole value again. */
+    LEVEL_AS_A_DELTA(PromisesTest.FORMAT_8),
+    /** An undo left out a group that had been pushed again, so its totals and its other metrics stayed lost. */
+    UNDO_AFTER_A_PUSH(PromisesTest.FORMAT_7, PromisesTest.FORMAT_8);
 
-    private final String revision;
+    private static final Pattern PUSHED_AGAIN = Pattern.compile("\"pushed_again\" ?: ?[1-9]");
 
-    Correction(String revision) {
-        this.revision = revision;
+    private final List<String> revisions;
+
+    Correction(String... revisions) {
+        this.revisions = List.of(revisions);
     }
 
     static List<Correction> of(String revision) {
         return Stream.of(values())
-                .filter(each -> each.revision.equals(revision))
+                .filter(each -> each.revisions.contains(revision))
                 .toList();
     }
 
@@ -63,10 +70,12 @@ enum Correction {
                         && step.currentSeries().stream().anyMatch(line -> line.contains("exported_job="));
             case COUNTER_OF_THE_SYSTEM -> isExport && changesOnly(step, "system_.*");
             case SUM_OF_EXPORTED_GAUGES ->
+                isExport && changesOnly(step, "(queue_size|open_cumulative).*") && follows(before, ": sum");
+            case LEVEL_AS_A_DELTA ->
                 isExport
-                        && changesOnly(step, "(queue_size|open_cumulative).*")
-                        && before.stream()
-                                .anyMatch(each -> each.action().toString().contains(": sum"));
+                        && changesOnly(
+                                step, follows(before, "levels: ['sent_*']") ? "sent_delta.*" : "system_io_delta.*");
+            case UNDO_AFTER_A_PUSH -> PUSHED_AGAIN.matcher(step.older().text()).find() && changesOnly(step, ".*");
             case VALUE_THAT_IS_NO_RESULT ->
                 PingWords.haveUnclearValue(ping)
                         && changesOnly(step, "(push|quorumgate)_.*")
@@ -82,6 +91,10 @@ enum Correction {
                         && changesOnly(step, "(push|quorumgate)_.*")
                         && !showsSuccess(step.currentSeries());
         };
+    }
+
+    private static boolean follows(List<Step> before, String text) {
+        return before.stream().anyMatch(each -> each.action().toString().contains(text));
     }
 
     private static boolean showsSuccess(Set<String> series) {
