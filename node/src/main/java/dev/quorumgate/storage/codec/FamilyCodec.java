@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import dev.quorumgate.metrics.model.BytesCache;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
@@ -15,6 +16,9 @@ import java.util.Optional;
 final class FamilyCodec {
 
     private static final int METRICS_TAG = Family.METRICS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    /** Most pushes repeat their names and HELP texts. With this cache, a node does not decode, check and hash them again. */
+    private static final BytesCache<FamilyMetadata> KNOWN_HEADERS = new BytesCache<>();
 
     private FamilyCodec() {}
 
@@ -50,7 +54,12 @@ final class FamilyCodec {
         if (!in.isAtEnd()) {
             throw new IOException("it has a field after its metrics");
         }
-        return MetricFamily.ofCanonical(metadata(bytes, headerLength), metrics);
+        FamilyMetadata metadata = KNOWN_HEADERS.get(bytes, 0, headerLength);
+        if (metadata == null) {
+            metadata = metadata(bytes, headerLength);
+            KNOWN_HEADERS.put(bytes, 0, headerLength, metadata);
+        }
+        return MetricFamily.ofCanonical(metadata, metrics);
     }
 
     private static FamilyMetadata metadata(byte[] bytes, int headerLength) throws IOException {

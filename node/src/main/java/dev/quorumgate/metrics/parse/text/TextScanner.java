@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
+import dev.quorumgate.metrics.model.BytesCache;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

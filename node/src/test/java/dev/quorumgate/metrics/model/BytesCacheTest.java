@@ -1,4 +1,4 @@
-package dev.quorumgate.metrics.parse.text;
+package dev.quorumgate.metrics.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,6 +1,5 @@
-package dev.quorumgate.metrics.parse.text;
+package dev.quorumgate.metrics.model;
 
-import dev.quorumgate.metrics.model.Hash64;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -8,10 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches the decoded values of short byte sequences, because jobs push the same names and HELP texts repeatedly. A new entry
  * replaces the one in its slot, so the cache never takes more than about two megabytes. Thread-safe.
- *
- * <p>It saves about 4 µs in the parsing of ten families with HELP and TYPE lines, which is 2 % of such a push.
  */
-final class BytesCache<V> {
+public final class BytesCache<V> {
     private static final int SLOTS = 2048;
     private static final int BYTES_MAX = 512;
 
@@ -21,14 +18,13 @@ final class BytesCache<V> {
     private record Entry<V>(byte[] bytes, V value) {}
 
     /** Returns the value for this part of an array; null if it is not known. */
-    @Nullable
-    V get(byte[] bytes, int from, int to) {
+    public @Nullable V get(byte[] bytes, int from, int to) {
         Entry<V> known = to - from > BYTES_MAX ? null : slots.get(slot(bytes, from, to));
         return known != null && Arrays.equals(known.bytes, 0, known.bytes.length, bytes, from, to) ? known.value : null;
     }
 
     /** Keeps a value, which must be immutable and depend on these bytes alone. */
-    void put(byte[] bytes, int from, int to, V value) {
+    public void put(byte[] bytes, int from, int to, V value) {
         if (to - from <= BYTES_MAX) {
             slots.lazySet(slot(bytes, from, to), new Entry<>(Arrays.copyOfRange(bytes, from, to), value));
         }
