@@ -59,7 +59,7 @@ public final class Main {
     }
 
     /** gRPC and Ratis each have a copy of Netty, which otherwise takes 2 to 4 MiB for each core that it uses. This makes it 512 KiB. */
-    private static void useSmallNetworkBuffers() {
+    static void useSmallNetworkBuffers() {
         for (String copy : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
             System.getProperties().putIfAbsent(copy + ".io.netty.allocator.maxOrder", "6");
         }

@@ -1,6 +1,7 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.admin.service.AdminEndpoint;
+import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
 import dev.quorumgate.app.bootstrap.FirstRead;
@@ -229,6 +230,7 @@ final class NodeAssembly implements Closeable {
         parts.opened("health over gRPC", reportHealth(rpc));
         HttpServer http = serveClients(services, webConfig);
         webUrl = webUrl(http, bootstrap.self());
+        WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
         bootstrap.searchCluster(config.restoreFrom().isPresent(), this::showWaiting);
@@ -258,6 +260,7 @@ final class NodeAssembly implements Closeable {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
         }
         drain = new GracefulDrain(node, config.shutdownDelay(), () -> setDrained(true))::take;
+        warmUp.beforeReady();
         supervisor.readiness().ready();
         int members = Math.max(1, node.configuration().all().size());
         StartupBanner banner = new StartupBanner(
@@ -269,7 +272,6 @@ final class NodeAssembly implements Closeable {
                 build.version());
         banner.print();
         ServiceManager.reportReady(banner.node());
-        WarmUp.start(services);
     }
 
     /**

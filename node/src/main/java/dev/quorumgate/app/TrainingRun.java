@@ -1,22 +1,24 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
+import dev.quorumgate.app.lifecycle.TrainingClient;
 import dev.quorumgate.app.logging.Logging;
+import dev.quorumgate.common.tls.Authorities;
+import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
-import java.net.Proxy;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,39 +29,38 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.SocketFactory;
 
 /**
- * Runs a cluster under load in one JVM, on loopback. The launcher records this run in its class archive. Later starts then find the classes of
- * leaders and followers loaded.
+ * Runs a cluster under load in one JVM, on loopback. The launcher records this run in the cache of the JVM, so later starts find the classes of
+ * leaders and followers loaded, and know their hot methods. The first node is open, the second has a password, and the third also serves HTTPS.
  */
 public final class TrainingRun {
     private static final String HOST = "127.0.0.1";
     private static final int NODES = 3;
-    private static final int CLIENTS = 6;
-    private static final int GROUPS = 200;
-    private static final int PUSHES_PER_SCRAPE = 100;
-    private static final int STEP_SECONDS_MAX = 90;
-    private static final byte[] BODY = """
-            # HELP duration_seconds Time of the last run.
-            # TYPE duration_seconds gauge
-            duration_seconds 12.375
-            # TYPE records_total counter
-            records_total{result="ok",table="a"} 1200
-            records_total{result="failed",table="a"} 3
-            # TYPE step_seconds histogram
-            step_seconds_bucket{le="0.5"} 1
-            step_seconds_bucket{le="+Inf"} 2
-            step_seconds_sum 1.5
-            step_seconds_count 2
-            """.getBytes(StandardCharsets.UTF_8);
+    private static final int CLIENTS = 24;
+    private static final int SPARE_SECONDS = 90;
+
+    /** The password is the name, and its hash has the lowest cost. */
+    private static final String USERS =
+            "basic_auth_users: {training: $2y$04$W4wfGoQnp2GyZtKwgS9owuejLsW0/Nztv730das4iVHjD9DEqbwqu}\n";
+
+    private static final String LOGIN = "Authorization: Basic dHJhaW5pbmc6dHJhaW5pbmc=\r\n";
+
+    private static final List<String> WEB_CONFIGS = List.of(
+            "basic_auth_users: {}\n",
+            USERS,
+            USERS + "tls_server_config: {cert_file: tls/localhost/tls.crt, key_file: tls/localhost/tls.key}\n");
 
     private TrainingRun() {}
 
     /** Arguments: an empty folder, and the seconds of load. */
     public static void main(String[] arguments) {
         try {
+            Main.useSmallNetworkBuffers();
             run(Path.of(arguments[0]), Long.parseLong(arguments[1]));
         } catch (IOException
+                | GeneralSecurityException
                 | InvalidConfigException
                 | ExecutionException
                 | InterruptedException
@@ -71,18 +72,43 @@ public final class TrainingRun {
     }
 
     private static void run(Path folder, long seconds)
-            throws IOException, InvalidConfigException, ExecutionException, InterruptedException {
+            throws IOException, GeneralSecurityException, InvalidConfigException, ExecutionException,
+                    InterruptedException {
+        SocketFactory https = createCertificates(Files.createDirectories(folder).resolve("tls"));
         List<Integer> ports = freePorts(3 * NODES);
         List<NodeAssembly> nodes = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
+            Files.writeString(folder.resolve("web-" + node + ".yml"), WEB_CONFIGS.get(node));
             NodeConfig config = NodeConfigReader.read(flags(node, ports, folder), Map.of());
             Logging.configure(config.log());
             nodes.add(new NodeAssembly(config, new Supervisor(), new ShutdownHook()));
         }
-        inParallel(NODES, node -> nodes.get(node).start());
+        inParallel(NODES, 0, node -> nodes.get(node).start());
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        inParallel(CLIENTS, client -> load("http://" + HOST + ":" + ports.get(client % NODES) + "/metrics", end));
-        inParallel(NODES, node -> nodes.get(node).closeAtOnce());
+        inParallel(seconds == 0 ? NODES : CLIENTS, seconds, number -> {
+            int node = number % NODES;
+            TrainingClient client = new TrainingClient(
+                    node == 2 ? https : SocketFactory.getDefault(),
+                    ports.get(node),
+                    node == 0 ? "" : LOGIN,
+                    number * 1_000_000);
+            do {
+                client.round();
+            } while (System.nanoTime() - end < 0);
+        });
+        inParallel(NODES, 0, node -> nodes.get(node).closeAtOnce());
+    }
+
+    /** Returns the sockets for a client that trusts them. */
+    private static SocketFactory createCertificates(Path folder) throws IOException, GeneralSecurityException {
+        StringWriter output = new StringWriter();
+        PrintWriter printer = new PrintWriter(output);
+        if (Cli.run(List.of("tls", "init", "--dir=" + folder), printer, printer) != 0
+                || Cli.run(List.of("tls", "node", "localhost", "--dir=" + folder), printer, printer) != 0) {
+            throw new IOException(output.toString());
+        }
+        return Authorities.clientContext(PemFiles.certificates(folder.resolve(PemFiles.AUTHORITIES)))
+                .getSocketFactory();
     }
 
     /** @param ports those for HTTP, then those for Raft, then the admin ports */
@@ -97,36 +123,9 @@ public final class TrainingRun {
                 "--web.listen-address=" + HOST + ":" + ports.get(node),
                 "--cluster.listen-address=" + HOST + ":" + ports.get(NODES + node),
                 "--admin.listen-address=" + HOST + ":" + ports.get(2 * NODES + node),
+                "--web.config.file=" + folder.resolve("web-" + node + ".yml"),
                 "--storage.reserve=16MiB",
                 "--storage.path=" + folder.resolve("n" + node));
-    }
-
-    private static void load(String metrics, long endNanos) throws IOException {
-        int pushes = 0;
-        do {
-            HttpURLConnection push = open(metrics + "/job/training/instance/" + pushes % GROUPS);
-            push.setRequestMethod(pushes % 2 == 0 ? "PUT" : "POST");
-            push.setDoOutput(true);
-            push.getOutputStream().write(BODY);
-            finish(push);
-            if (pushes++ % PUSHES_PER_SCRAPE == 0) {
-                HttpURLConnection scrape = open(metrics);
-                scrape.setRequestProperty("Accept-Encoding", "gzip");
-                finish(scrape);
-            }
-        } while (System.nanoTime() - endNanos < 0);
-    }
-
-    private static HttpURLConnection open(String url) throws IOException {
-        return (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-    }
-
-    private static void finish(HttpURLConnection request) throws IOException {
-        // A busy machine may answer 503, which is no reason to stop.
-        try (InputStream response =
-                request.getResponseCode() < 500 ? request.getInputStream() : request.getErrorStream()) {
-            response.transferTo(OutputStream.nullOutputStream());
-        }
     }
 
     private static List<Integer> freePorts(int count) throws IOException {
@@ -145,7 +144,8 @@ public final class TrainingRun {
     }
 
     /** Ends at the first failure, since the other nodes would wait forever for one that cannot start. */
-    private static void inParallel(int count, Task task) throws ExecutionException, InterruptedException, IOException {
+    private static void inParallel(int count, long seconds, Task task)
+            throws ExecutionException, InterruptedException, IOException {
         CompletionService<Integer> tasks = new ExecutorCompletionService<>(Executors.newCachedThreadPool());
         var running = IntStream.range(0, count)
                 .mapToObj(number -> tasks.submit(() -> {
@@ -154,9 +154,9 @@ public final class TrainingRun {
                 }))
                 .toList();
         for (int left = running.size(); left > 0; left--) {
-            var ended = tasks.poll(STEP_SECONDS_MAX, TimeUnit.SECONDS);
+            var ended = tasks.poll(seconds + SPARE_SECONDS, TimeUnit.SECONDS);
             if (ended == null) {
-                throw new IOException("a step took longer than " + STEP_SECONDS_MAX + " s");
+                throw new IOException("a step took longer than " + (seconds + SPARE_SECONDS) + " s");
             }
             ended.get();
         }

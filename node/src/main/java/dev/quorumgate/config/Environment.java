@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 final class Environment {
     /** The variables of the scripts and of the commands for operators. */
     private static final Set<String> NOT_FLAGS = Set.of(
+            "QUORUMGATE_JAVA_HOME",
             "QUORUMGATE_JAVA_OPTS",
+            "QUORUMGATE_PROFILE",
             "QUORUMGATE_CLASS_ARCHIVE",
             "QUORUMGATE_MAINTENANCE",
             DefaultStorage.VARIABLE,

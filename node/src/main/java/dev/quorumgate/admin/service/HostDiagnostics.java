@@ -17,7 +17,7 @@ import java.util.Optional;
 public record HostDiagnostics(
         long fileLimit,
         long filesOpen,
-        String javaVersion,
+        JavaRuntime java,
         Path storage,
         String storageKind,
         List<Certificate> certificates,

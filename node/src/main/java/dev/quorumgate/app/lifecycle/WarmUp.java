@@ -1,5 +1,6 @@
 package dev.quorumgate.app.lifecycle;
 
+import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.MemoryBudget;
@@ -26,45 +27,50 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp {
     private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
 
-    /** The launcher sets this property together with the thresholds of the compiler. */
+    /** The value {@code false} turns the warm-up off. */
     private static final String PROPERTY = "quorumgate.warmUp";
 
-    /** Enough for these thresholds, both with new groups and with existing ones. */
+    /** Enough for the thresholds of the launcher's profiles, both with new groups and with existing ones. */
     static final int GROUPS = 100;
 
-    private static final String BODY = """
-    # HELP duration_seconds Time of the last run.
-    # TYPE duration_seconds gauge
-    duration_seconds 12.375
-    # HELP last_success_seconds End of the last good run.
-    # TYPE last_success_seconds gauge
-    last_success_seconds 1700000000
-    # TYPE records_total counter
-    records_total{result="ok",table="a"} 1200
-    records_total{result="failed",table="a"} 3
-    """;
+    /** A trained cache has the JVM compile hot methods at their first calls. More groups would mostly delay the start. */
+    private static final int GROUPS_WITH_CACHE = 25;
 
-    private WarmUp() {}
+    private final JavaRuntime java;
+    private final Thread thread;
 
-    /** Runs in the background, if the launcher asks for it. */
-    public static void start(NodeServices node) {
-        if (Boolean.getBoolean(PROPERTY)) {
-            Thread thread = new Thread(
-                    () -> {
-                        try {
-                            run(node);
-                        } catch (Exception e) {
-                            logger.warn("the warm-up failed, so the first burst of pushes will be slower", e);
-                        }
-                    },
-                    "warm-up");
-            thread.setDaemon(true);
+    /** Begins at once if the JVM has a trained cache, because the node then mostly waits for the other members. */
+    public WarmUp(NodeServices node, JavaRuntime java) {
+        this.java = java;
+        this.thread = new Thread(() -> runIfWanted(node), "warm-up");
+        thread.setDaemon(true);
+        if (java.usesCache()) {
             thread.start();
         }
     }
 
+    /** Returns when the node may report that it is ready. Without a cache, the warm-up takes too long for that, and begins only now. */
+    public void beforeReady() throws InterruptedException {
+        if (java.usesCache()) {
+            thread.join();
+        } else {
+            thread.start();
+        }
+    }
+
+    private void runIfWanted(NodeServices node) {
+        try {
+            if (Boolean.parseBoolean(System.getProperty(
+                    PROPERTY, Boolean.toString(!java.profile().isEmpty())))) {
+                run(node, java.usesCache() ? GROUPS_WITH_CACHE : GROUPS);
+            }
+        } catch (Exception e) {
+            logger.warn("the warm-up failed, so the first burst of pushes will be slower", e);
+        }
+    }
+
     /** Returns what the pushes have stored. */
-    static Groups run(NodeServices node) throws Exception {
+    static Groups run(NodeServices node, int groups) throws Exception {
         ScratchLog log = new ScratchLog();
         HeapPlan plan = HeapPlan.ofThisProcess();
         PushSettings settings = node.pushes().settings();
@@ -75,18 +81,13 @@ public final class WarmUp {
         try (WebConfigFile none = WebConfigFile.open(Optional.empty());
                 InProcessServer server =
                         new NodeApi(scratch, NodeConfig.Web.on(List.of()), none, limits).servePushesInProcess()) {
-            for (int group = 0; group < GROUPS; group++) {
-                String key = "/job/warm-up/instance/host-" + group;
-                server.send(request("PUT /metrics" + key, BODY));
-                server.send(request("PUT /metrics" + key, BODY));
-                server.send(request("GET /ping" + key + "/0", ""));
+            SampleRequests requests = new SampleRequests("Connection: close\r\n");
+            for (int group = 0; group < groups; group++) {
+                server.send(requests.push("PUT", group, 1));
+                server.send(requests.push("PUT", group, 2));
+                server.send(requests.ping(group));
             }
         }
         return log.latest();
-    }
-
-    private static String request(String line, String body) {
-        return line + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + body.length()
-                + "\r\n\r\n" + body;
     }
 }

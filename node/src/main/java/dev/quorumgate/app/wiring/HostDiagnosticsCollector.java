@@ -2,6 +2,7 @@ package dev.quorumgate.app.wiring;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorumgate.admin.service.HostDiagnostics;
+import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.tls.AlternativeNames;
@@ -53,7 +54,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         return new HostDiagnostics(
                 system.map(UnixOperatingSystemMXBean::getMaxFileDescriptorCount).orElse(0L),
                 system.map(HostDiagnosticsCollector::openFiles).orElse(0L),
-                System.getProperty("java.version", ""),
+                JavaRuntime.ofThisProcess(),
                 storage,
                 kind(storage),
                 certificates(),

@@ -10,7 +10,7 @@ class WarmUpTest {
     @Test
     void itsPushesAreAppliedAndLeaveNoTraceInTheNode() throws Exception {
         try (TestServer node = TestServer.with().start()) {
-            Groups scratch = WarmUp.run(node.services);
+            Groups scratch = WarmUp.run(node.services, WarmUp.GROUPS);
 
             assertThat(scratch.byKey().size()).isEqualTo(WarmUp.GROUPS);
             assertThat(scratch.seriesCount()).isGreaterThanOrEqualTo(4 * WarmUp.GROUPS);

@@ -60,6 +60,7 @@ final class NodeCheck {
         check.clocks();
         check.disk();
         check.memory();
+        check.java();
         check.files();
         check.certificates();
     }
@@ -154,6 +155,25 @@ final class NodeCheck {
                     "delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
         } else {
             findings.ok("memory", name, found);
+        }
+    }
+
+    private void java() {
+        if (reply.getJavaProfile().isEmpty()) {
+            return;
+        }
+        String found = "Java " + reply.getJavaVersion() + ", profile " + reply.getJavaProfile();
+        if (reply.getUsesJavaCache()) {
+            findings.ok("java", name, found + ", with its trained cache");
+        } else if (reply.getJavaCacheFile().isEmpty()) {
+            findings.ok("java", name, found + ", without a trained cache");
+        } else {
+            findings.warning(
+                    "java",
+                    name,
+                    found + "; it has rejected its cache '" + reply.getJavaCacheFile()
+                            + "', so its start and its first burst are slower",
+                    "QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why; remove a Java agent, or install the package again");
         }
     }
 

@@ -31,6 +31,7 @@ class NodeCheckTest {
                 trouble("ERROR file limit", reply -> reply.setFileLimit(1023)),
                 trouble("ERROR file limit", reply -> reply.setFilesOpen(59_000)),
                 trouble("WARNING file limit", reply -> reply.setFileLimit(0)),
+                trouble("WARNING java", reply -> reply.setUsesJavaCache(false)),
                 trouble("ERROR clocks", reply -> reply.getReachBuilder(0).setClockOffsetMillis(-501)),
                 trouble("ERROR ports", reply -> reply.getReachBuilder(0).setProblem("Connection refused")),
                 trouble("WARNING certificates", reply -> certificate(reply, Duration.ofDays(29))),
@@ -41,7 +42,7 @@ class NodeCheckTest {
     @Test
     void reportsAHealthyNode() {
         assertThat(check(healthy()))
-                .containsExactly("OK ports", "OK clocks", "OK disk", "OK file limit", "OK certificates");
+                .containsExactly("OK ports", "OK clocks", "OK disk", "OK java", "OK file limit", "OK certificates");
     }
 
     @ParameterizedTest(name = "{index}: {0}")
@@ -86,6 +87,9 @@ class NodeCheckTest {
         DiagnoseReply.Builder reply = DiagnoseReply.newBuilder()
                 .setFileLimit(65_536)
                 .setFilesOpen(200)
+                .setJavaProfile("burst")
+                .setJavaCacheFile("classes")
+                .setUsesJavaCache(true)
                 .setStoragePath("/data")
                 .setStorageKind("ext4");
         room(reply, 10 * RESERVE);

@@ -1,0 +1,94 @@
+package dev.quorumgate.app.lifecycle;
+
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.proto.client.MetricType;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/** The requests that jobs and Prometheus usually send, for the {@link WarmUp} and the training run. Each character is one byte. */
+public final class SampleRequests {
+    private static final String TEXT = """
+            # HELP duration_seconds Time of the last run.
+            # TYPE duration_seconds gauge
+            duration_seconds VALUE.375
+            # HELP last_success_seconds End of the last good run.
+            # TYPE last_success_seconds gauge
+            last_success_seconds 1.7e+09
+            # TYPE records_total counter
+            records_total{result="ok",table="a"} 1200
+            records_total{result="failed",table="a"} 3
+            # TYPE step_seconds histogram
+            step_seconds_bucket{le="0.5"} 1
+            step_seconds_bucket{le="+Inf"} 2
+            step_seconds_sum 1.5
+            step_seconds_count 2
+            """;
+
+    private static final String EXPORT = """
+            {"resourceMetrics": [{"resource": {"attributes": [
+                {"key": "service.name", "value": {"stringValue": "warm-up-otlp"}},
+                {"key": "service.instance.id", "value": {"stringValue": "PROCESS"}}]},
+              "scopeMetrics": [{"metrics": [{"name": "rows", "sum": {"aggregationTemporality": 2, "isMonotonic": true,
+                "dataPoints": [{"asInt": "7", "startTimeUnixNano": "START", "timeUnixNano": "END",
+                  "attributes": [{"key": "table", "value": {"stringValue": "a"}}]}]}}]}]}]}
+            """;
+
+    private static final String DELIMITED =
+            "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
+
+    private final String headers;
+
+    /** @param headers for each request, each with its CR LF */
+    public SampleRequests(String headers) {
+        this.headers = "Host: localhost\r\nUser-Agent: warm-up\r\n" + headers;
+    }
+
+    /** A PUT or POST in the text format. */
+    public String push(String method, int group, int value) {
+        return request(method + " /metrics" + key(group), "text/plain", TEXT.replace("VALUE", Integer.toString(value)));
+    }
+
+    /** A PUT of the client for Go. */
+    public String protobufPush(int group) {
+        MetricFamily.Builder family = MetricFamily.newBuilder().setName("rows").setHelp("Rows read.");
+        family.setType(MetricType.GAUGE).addMetricBuilder().getGaugeBuilder().setValue(group);
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try {
+            family.build().writeDelimitedTo(body);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return request(
+                "PUT /metrics" + key(group) + "/client/go", DELIMITED, body.toString(StandardCharsets.ISO_8859_1));
+    }
+
+    public String ping(int group) {
+        return "GET /ping" + key(group) + "/0 HTTP/1.1\r\n" + headers + "\r\n";
+    }
+
+    /** The only OTLP export of a process. */
+    public String export(int process) {
+        long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+        String body = EXPORT.replace("PROCESS", Integer.toString(process))
+                .replace("START", Long.toString(now - TimeUnit.SECONDS.toNanos(1)))
+                .replace("END", Long.toString(now));
+        return request("POST /v1/metrics", "application/json", body);
+    }
+
+    /** A GET of Prometheus or of a load balancer. */
+    public String get(String path) {
+        return "GET " + path + " HTTP/1.1\r\n" + headers + "Accept-Encoding: gzip\r\n\r\n";
+    }
+
+    private static String key(int group) {
+        return "/job/warm-up/instance/host-" + group;
+    }
+
+    private String request(String line, String type, String body) {
+        return line + " HTTP/1.1\r\n" + headers + "Content-Type: " + type + "\r\nContent-Length: " + body.length()
+                + "\r\n\r\n" + body;
+    }
+}
