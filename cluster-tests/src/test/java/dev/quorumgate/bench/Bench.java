@@ -9,9 +9,12 @@ import java.util.stream.Stream;
 public final class Bench {
     private static final String AGAINST = "--against=";
 
+    private static final List<String> USUAL =
+            List.of("--memory", "--burst", "--restart", "--cluster", "--throughput", "--rates", "--node");
+
     private Bench() {}
 
-    /** Arguments: {@code --quick}, {@code --memory}, {@code --burst}, {@code --warm-up}, {@code --growth}, {@code --aggregation}, {@code --otlp} and {@code --against=FOLDER}, all optional. */
+    /** {@code scripts/bench --help} lists the arguments. */
     public static void main(String[] arguments) throws Exception {
         Plan plan = List.of(arguments).contains("--quick") ? Plan.QUICK : Plan.FULL;
         double stolenBefore = ProcessFigures.stolenSeconds();
@@ -21,26 +24,32 @@ public final class Bench {
                 .findFirst();
         if (other.isPresent()) {
             System.out.println(new NodeBench(plan).against(other.get()));
-        } else if (List.of(arguments).contains("--aggregation")) {
-            System.out.println(AggregationBench.run(plan));
-        } else if (List.of(arguments).contains("--otlp")) {
-            System.out.println(OtlpBench.run(plan));
-        } else if (List.of(arguments).contains("--growth")) {
-            System.out.println(GrowthBench.run(plan));
-        } else if (List.of(arguments).contains("--burst")) {
-            System.out.println(new BurstBench(plan).run());
-        } else if (List.of(arguments).contains("--warm-up")) {
-            System.out.println(new ClusterBench(plan).warmUp());
-        } else if (List.of(arguments).contains("--memory")) {
-            System.out.println(MemoryBench.run(plan));
         } else {
-            System.out.println(MemoryBench.run(plan));
-            System.out.println(new BurstBench(plan).run());
-            System.out.println(new ClusterBench(plan).run());
-            System.out.println(new NodeBench(plan).run());
+            List<String> parts =
+                    Stream.of(arguments).filter(each -> !each.equals("--quick")).toList();
+            for (String part : parts.isEmpty() ? USUAL : parts) {
+                System.out.println(run(part, plan));
+            }
         }
         System.out.printf(
                 "Steal time during this run: %.0f s. More than a few seconds distort the figures.%n",
                 ProcessFigures.stolenSeconds() - stolenBefore);
+    }
+
+    private static Object run(String part, Plan plan) throws Exception {
+        return switch (part) {
+            case "--memory" -> MemoryBench.run(plan);
+            case "--burst" -> new BurstBench(plan).run();
+            case "--restart" -> RestartBench.run(plan);
+            case "--cluster" -> new ClusterBench(plan, Setup.DEFAULT).run();
+            case "--warm-up" -> new ClusterBench(plan, Setup.DEFAULT).warmUp();
+            case "--throughput" -> new ClusterBench(plan, Setup.THROUGHPUT).warmUp();
+            case "--rates" -> new NodeBench(plan).rates();
+            case "--node" -> new NodeBench(plan).run();
+            case "--aggregation" -> AggregationBench.run(plan);
+            case "--otlp" -> OtlpBench.run(plan);
+            case "--growth" -> GrowthBench.run(plan);
+            default -> throw new IllegalArgumentException("unknown argument: " + part);
+        };
     }
 }

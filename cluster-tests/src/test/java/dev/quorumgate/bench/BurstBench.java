@@ -5,17 +5,19 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Sends a {@link Burst} to processes that have been idle since their start. Each round starts new ones. */
+/** Sends a {@link Burst} to new processes: at the moment when they are ready, or after they have been idle. */
 final class BurstBench {
     private static final int CLIENTS = 3000;
-    private static final double IDLE_SECONDS = 10;
+    private static final double IDLE_SECONDS = 20;
     private static final byte[] BODY = Burst.tenGauges().getBytes(StandardCharsets.US_ASCII);
 
     private final Plan plan;
-    private final Table table = new Table("etcd", "3 nodes", "etcd", "1 node", "Pushgateway");
+    private final Map<String, Start> columns = new LinkedHashMap<>();
 
     private interface Start {
         Subject in(TestRun run) throws IOException, InterruptedException;
@@ -23,32 +25,42 @@ final class BurstBench {
 
     BurstBench(Plan plan) {
         this.plan = plan;
+        for (Setup setup : Setup.values()) {
+            columns.put(setup.column(3), run -> QuorumgateSubject.start(run, 3, setup.prefix()));
+        }
+        columns.put("etcd", run -> EtcdSubject.start(run, List.of()));
     }
 
     Table run() throws IOException, InterruptedException {
-        measure(PushgatewaySubject::start); // warms up the JVM of the load
+        try (TestRun run = new TestRun(Path.of("bench/burst"))) {
+            burst(PushgatewaySubject.start(run)); // warms up the JVM of the load
+        }
+        Table table = new Table("etcd", columns.keySet().toArray(String[]::new));
         for (int round = 0; round < plan.rounds(); round++) {
-            add("3 nodes", run -> QuorumgateSubject.start(run, 3, List.of()));
-            add("etcd", run -> EtcdSubject.start(run, List.of()));
-            add("1 node", run -> QuorumgateSubject.start(run, 1, List.of()));
-            add("Pushgateway", PushgatewaySubject::start);
+            for (double idle : new double[] {0, plan.seconds(IDLE_SECONDS)}) {
+                for (String column : columns.keySet()) {
+                    measure(table, column, idle);
+                }
+            }
         }
         return table;
     }
 
-    private void add(String column, Start start) throws IOException, InterruptedException {
-        Burst burst = measure(start);
-        System.err.println("bench: " + column + ": " + burst);
-        String row = "burst of %,d clients, ".formatted(plan.groups(CLIENTS));
-        table.add(row + "slowest answer, s", column, burst.slowest().toMillis() / 1000.0);
-        table.addToSum(row + "failed in all rounds", column, burst.failed());
+    private void measure(Table table, String column, double idleSeconds) throws IOException, InterruptedException {
+        try (TestRun run = new TestRun(Path.of("bench/burst"))) {
+            long begun = System.nanoTime();
+            Subject subject = columns.get(column).in(run);
+            table.add("start until ready, s", column, (System.nanoTime() - begun) / 1e9);
+            TimeUnit.MILLISECONDS.sleep((long) (idleSeconds * 1e3));
+            Burst burst = burst(subject);
+            String row =
+                    "burst of %,d clients %.0f s later, slowest answer, s".formatted(plan.groups(CLIENTS), idleSeconds);
+            table.add(row, column, burst.slowest().toMillis() / 1000.0);
+            table.addToSum("failed in all bursts", column, burst.failed());
+        }
     }
 
-    private Burst measure(Start start) throws IOException, InterruptedException {
-        try (TestRun run = new TestRun(Path.of("bench/burst"))) {
-            Subject subject = start.in(run);
-            TimeUnit.MILLISECONDS.sleep((long) (plan.seconds(IDLE_SECONDS) * 1e3));
-            return Burst.run(subject.addresses(), plan.groups(CLIENTS), client -> subject.push(client, BODY));
-        }
+    private Burst burst(Subject subject) throws IOException {
+        return Burst.run(subject.addresses(), plan.groups(CLIENTS), client -> subject.push(client, BODY));
     }
 }

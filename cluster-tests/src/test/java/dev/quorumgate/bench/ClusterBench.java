@@ -14,13 +14,16 @@ final class ClusterBench {
     private static final double COLD_SECONDS = 10;
     private static final double EARLY_SECONDS = 30;
     private static final double WARM_SECONDS = 180;
-    private static final String OURS = "3 nodes";
-
     private final Plan plan;
-    private final Table table = new Table("etcd", OURS, "etcd");
+    private final Setup setup;
+    private final String ours;
+    private final Table table;
 
-    ClusterBench(Plan plan) {
+    ClusterBench(Plan plan, Setup setup) {
         this.plan = plan;
+        this.setup = setup;
+        this.ours = setup.column(3);
+        this.table = new Table("etcd", ours, "etcd");
     }
 
     Table run() throws IOException, InterruptedException {
@@ -38,7 +41,7 @@ final class ClusterBench {
             killLeaders(nodes);
         }
         try (TestRun run = new TestRun(Path.of("bench/three-slow"))) {
-            cold("slow disk, ", OURS, QuorumgateSubject.start(run, 3, slowDisk));
+            cold("slow disk, ", ours, QuorumgateSubject.start(run, 3, slowDisk));
         }
         shareOfWarmRate("");
         shareOfWarmRate("slow disk, ");
@@ -73,17 +76,19 @@ final class ClusterBench {
         try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
             Subject etcd = EtcdSubject.start(run, List.of());
             cold("", "etcd", etcd);
-            QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, List.of());
-            cold("", OURS, nodes);
+            QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, setup.prefix());
+            cold("", ours, nodes);
             plan.saturate(nodes, EARLY_SECONDS - COLD_SECONDS);
             // One piece each. Short rounds in turn would give the compilers the time of etcd as well.
             String early = "pushes/s, after %.0f s of load".formatted(plan.seconds(EARLY_SECONDS));
-            table.add(early, OURS, plan.saturate(nodes, COLD_SECONDS).perSecond());
+            table.add(early, ours, plan.saturate(nodes, COLD_SECONDS).perSecond());
             plan.saturate(nodes, WARM_SECONDS - EARLY_SECONDS - COLD_SECONDS);
             table.add(early, "etcd", plan.saturate(etcd, COLD_SECONDS).perSecond());
             Pair pair = new Pair(plan, table, nodes, etcd);
             pair.pushes("warm");
-            pair.idle();
+            if (setup == Setup.DEFAULT) {
+                pair.idle();
+            }
             return nodes;
         }
     }
@@ -103,7 +108,7 @@ final class ClusterBench {
             long killed = System.nanoTime();
             leader.kill();
             new PushLoad(nodes, 1).fill(1);
-            table.add("from the kill of the leader to the next push, s", OURS, (System.nanoTime() - killed) / 1e9);
+            table.add("from the kill of the leader to the next push, s", ours, (System.nanoTime() - killed) / 1e9);
             leader.start();
             nodes.cluster().awaitAllReady();
         }

@@ -3,11 +3,11 @@ package dev.quorumgate.bench;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Compares the resident memory of one node with that of a Pushgateway while groups and load grow. */
-record MemoryBench(Plan plan, Pair pair, Subject subject) {
+record MemoryBench(Plan plan, Table table, String column, Subject subject) {
+    private static final String PUSHGATEWAY = "Pushgateway, no checks";
     private static final double SETTLE_SECONDS = 10;
     private static final double STEADY_SECONDS = 60;
     private static final double STEADY_PER_SECOND = 50;
@@ -15,18 +15,25 @@ record MemoryBench(Plan plan, Pair pair, Subject subject) {
     private static final double SHRINK_SECONDS = 30;
 
     static Table run(Plan plan) throws Exception {
-        Table table = new Table("Pushgateway", "1 node", "Pushgateway");
+        Table table = new Table(
+                PUSHGATEWAY,
+                Setup.DEFAULT.column(1),
+                Setup.THROUGHPUT.column(1),
+                Setup.WITHOUT_CACHE.column(1),
+                PUSHGATEWAY);
         try (TestRun run = new TestRun(Path.of("bench/memory"))) {
-            Pair pair =
-                    new Pair(plan, table, QuorumgateSubject.start(run, 1, List.of()), PushgatewaySubject.start(run));
-            for (Subject subject : pair.both()) {
-                new MemoryBench(plan, pair, subject).measure();
+            new MemoryBench(plan, table, PUSHGATEWAY, PushgatewaySubject.start(run)).measure(true);
+        }
+        for (Setup setup : Setup.values()) {
+            try (TestRun run = new TestRun(Path.of("bench/memory"))) {
+                Subject node = QuorumgateSubject.start(run, 1, setup.prefix());
+                new MemoryBench(plan, table, setup.column(1), node).measure(setup == Setup.DEFAULT);
             }
         }
         return table;
     }
 
-    private void measure() throws Exception {
+    private void measure(boolean grows) throws Exception {
         pause(SETTLE_SECONDS);
         add("empty");
         PushLoad few = new PushLoad(subject, plan.groups(1_000));
@@ -34,6 +41,12 @@ record MemoryBench(Plan plan, Pair pair, Subject subject) {
         few.fill(1);
         scrapes.eachSecondDuring(() -> few.runAt(STEADY_PER_SECOND, 1, plan.seconds(STEADY_SECONDS)));
         add("%,d groups, 50 pushes and a scrape each second".formatted(plan.groups(1_000)));
+        if (grows) {
+            grow(scrapes);
+        }
+    }
+
+    private void grow(ScrapeLoad scrapes) throws Exception {
         new PushLoad(subject, plan.groups(10_000)).fill(1);
         for (int round = 0; round < plan.rounds(); round++) {
             scrapes.identity();
@@ -51,9 +64,9 @@ record MemoryBench(Plan plan, Pair pair, Subject subject) {
     }
 
     private void add(String when) throws IOException {
-        pair.add(
+        table.add(
                 "resident MiB, " + when,
-                subject,
+                column,
                 ProcessFigures.residentMib(subject.pids().get(0)));
     }
 }

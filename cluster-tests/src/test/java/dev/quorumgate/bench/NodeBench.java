@@ -3,7 +3,9 @@ package dev.quorumgate.bench;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Compares one node with a Pushgateway, with a node that serves HTTPS, and with another version. */
 final class NodeBench {
@@ -14,6 +16,10 @@ final class NodeBench {
 
     private static final double STEADY_PER_SECOND = 200;
     private static final int STEADY_CLIENTS = 16;
+    private static final double CHECKED_SECONDS = 10;
+    private static final String RATE = "pushes/s, warm";
+    private static final String UNCHECKED = "Pushgateway, no checks";
+    private static final String CHECKED = "Pushgateway, defaults";
 
     private final Plan plan;
 
@@ -21,13 +27,39 @@ final class NodeBench {
         this.plan = plan;
     }
 
+    /** Measures the rate of pushes with each profile, and that of a Pushgateway with and without its consistency check. */
+    Table rates() throws Exception {
+        Map<String, Subject> subjects = new LinkedHashMap<>();
+        try (TestRun run = new TestRun(Path.of("bench/one"));
+                TestRun second = new TestRun(Path.of("bench/second"))) {
+            subjects.put(Setup.DEFAULT.column(1), QuorumgateSubject.start(run, 1, Setup.DEFAULT.prefix()));
+            subjects.put(Setup.THROUGHPUT.column(1), QuorumgateSubject.start(second, 1, Setup.THROUGHPUT.prefix()));
+            for (Subject node : subjects.values()) {
+                plan.saturate(node, WARM_UP_SECONDS);
+            }
+            subjects.put(UNCHECKED, PushgatewaySubject.start(run));
+            Table table = new Table(UNCHECKED, Setup.DEFAULT.column(1), Setup.THROUGHPUT.column(1), UNCHECKED, CHECKED);
+            for (int round = 0; round < Pair.ROUNDS_FACTOR * plan.rounds(); round++) {
+                for (Map.Entry<String, Subject> each : subjects.entrySet()) {
+                    table.add(
+                            RATE,
+                            each.getKey(),
+                            plan.saturate(each.getValue(), Pair.ROUND_SECONDS).perSecond());
+                }
+            }
+            // Its pushes take seconds, so it gets one long round. Their time grows with the stored groups.
+            Subject checked = PushgatewaySubject.startWithDefaults(run);
+            new PushLoad(checked, plan.groups(1_000)).fill(Plan.CLIENTS);
+            table.add(RATE, CHECKED, plan.saturate(checked, CHECKED_SECONDS).perSecond());
+            return table;
+        }
+    }
+
     String run() throws Exception {
-        Table table = new Table("Pushgateway", "1 node", "Pushgateway");
+        Table table = new Table(UNCHECKED, Setup.DEFAULT.column(1), UNCHECKED);
         Table tls = new Table("1 node, HTTP", "1 node, HTTPS", "1 node, HTTP");
         try (TestRun run = new TestRun(Path.of("bench/one"))) {
-            long begun = System.nanoTime();
             Subject node = QuorumgateSubject.start(run, 1, List.of());
-            table.add("start until ready, s", "1 node", (System.nanoTime() - begun) / 1e9);
             plan.saturate(node, WARM_UP_SECONDS);
             try (TestRun secured = new TestRun(Path.of("bench/tls"))) {
                 Subject https = QuorumgateSubject.startWithTls(secured);
@@ -35,7 +67,6 @@ final class NodeBench {
                 new Pair(plan, tls, https, node).pushes("warm");
             }
             Pair pair = new Pair(plan, table, node, PushgatewaySubject.start(run));
-            pair.pushes("warm");
             pair.idle();
             for (Subject subject : pair.both()) {
                 scrapes(pair, subject);

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Two subjects that are measured in turn, so that other work on the machine affects both. */
 record Pair(Plan plan, Table table, Subject ours, Subject reference) {
-    private static final double ROUND_SECONDS = 1.5;
+    static final double ROUND_SECONDS = 1.5;
 
     /** The speed of a shared machine varies within seconds, so there are many short rounds. */
-    private static final int ROUNDS_FACTOR = 3;
+    static final int ROUNDS_FACTOR = 3;
 
     /** After a load, a node still compiles, and writes its store. */
     private static final double SETTLE_SECONDS = 10;

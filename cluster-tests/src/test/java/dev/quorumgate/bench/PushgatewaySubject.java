@@ -8,18 +8,28 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** The real Pushgateway at its fastest: in memory only, and without its consistency check. */
+/** The real Pushgateway, in memory only. */
 record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids) implements Subject {
+    /** Starts it at its fastest, without its consistency check. */
     static Subject start(TestRun run) throws IOException, InterruptedException {
+        return start(run, "pushgateway", "--push.disable-consistency-check");
+    }
+
+    /** Starts it as most users run it. It then checks all stored metrics at each push. */
+    static Subject startWithDefaults(TestRun run) throws IOException, InterruptedException {
+        return start(run, "pushgateway-defaults", "--no-push.disable-consistency-check");
+    }
+
+    private static Subject start(TestRun run, String name, String check) throws IOException, InterruptedException {
         int port = FreePorts.take();
         NodeProcess process = run.process(
-                "pushgateway",
+                name,
                 List.of(
                         ClientTools.peer("pushgateway").toString(),
                         "--web.listen-address=127.0.0.1:" + port,
                         "--persistence.file=",
                         "--log.level=error",
-                        "--push.disable-consistency-check"));
+                        check));
         process.start();
         Subject subject = new PushgatewaySubject(List.of(Subject.loopback(port)), List.of(process.pid()));
         subject.awaitReady("/-/ready");

@@ -17,8 +17,10 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Nodes of a checkout, started as the README says and with no flag that a user would not set. */
+/** Nodes with no flag that a user would not set. */
 record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements Subject {
+    /** The launcher of the package that {@code scripts/bench} has unpacked. */
+    private static final Path PACKAGED = Build.root().resolve("target/bench/bin/quorumgate");
     /** @param prefix of the command of each node */
     static QuorumgateSubject start(TestRun run, int nodes, List<String> prefix)
             throws IOException, InterruptedException {
@@ -26,19 +28,18 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         for (int node = 1; node <= nodes; node++) {
             builder.prefixOf("n" + node, prefix);
         }
-        return start(builder, Build.root(), SocketFactory.getDefault());
+        return start(builder, PACKAGED, SocketFactory.getDefault());
     }
 
     /** Starts one node of any checkout. */
     static QuorumgateSubject startOf(TestRun run, Path checkout) throws IOException, InterruptedException {
-        return start(run.cluster().nodes(1), checkout, SocketFactory.getDefault());
+        return start(run.cluster().nodes(1), checkout.resolve("scripts/quorumgate"), SocketFactory.getDefault());
     }
 
-    private static QuorumgateSubject start(TestCluster.Builder builder, Path checkout, SocketFactory sockets)
+    private static QuorumgateSubject start(TestCluster.Builder builder, Path launcher, SocketFactory sockets)
             throws IOException, InterruptedException {
         QuorumgateSubject subject = new QuorumgateSubject(
-                builder.program(temporary ->
-                                List.of(checkout.resolve("scripts/quorumgate").toString(), "serve"))
+                builder.program(temporary -> List.of(launcher.toString(), "serve"))
                         .flagsOfTheProduct()
                         .flags("--log.level=warn")
                         .build(),
@@ -65,9 +66,7 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, trust.getTrustManagers(), null);
         return start(
-                run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config),
-                Build.root(),
-                tls.getSocketFactory());
+                run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config), PACKAGED, tls.getSocketFactory());
     }
 
     @Override
