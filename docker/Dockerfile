@@ -7,13 +7,13 @@
 #   docker run -p 9091:9091 -p 4317:4317 quorumgate --otlp.grpc-listen-address=:4317      also OTLP over gRPC
 #
 # For three nodes behind a load balancer, see compose.yaml. docker/verify builds and runs this file without Docker.
-ARG BASE=docker.io/library/debian:bookworm-slim
+ARG BASE=docker.io/library/debian:trixie-slim
 
 FROM $BASE AS build
 # The package of the JDK needs this folder for its man pages, and a slim image does not have it.
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get update \
- && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven unzip busybox ca-certificates \
+ && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven unzip busybox ca-certificates \
  && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY . .
@@ -22,11 +22,6 @@ ARG SOURCE_DATE_EPOCH=1795219200
 RUN mkdir /package /opt/quorumgate \
  && scripts/package --unchecked --output /package \
  && tar -xzf /package/*.tar.gz -C /opt/quorumgate --strip-components=1
-# A Java runtime with only the necessary modules, its archive of classes (-Xshare:dump), and the authorities for "import https://…".
-RUN jlink --output /opt/quorumgate/jre --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2 --add-modules \
-      java.base,java.logging,java.management,java.naming,java.net.http,java.xml,java.sql,jdk.crypto.ec,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs \
- && cp -L /etc/ssl/certs/java/cacerts /opt/quorumgate/jre/lib/security/cacerts \
- && /opt/quorumgate/jre/bin/java -Xshare:dump >/dev/null
 
 FROM $BASE
 LABEL org.opencontainers.image.title="Quorumgate" \
@@ -36,10 +31,8 @@ COPY --from=build /opt/quorumgate /opt/quorumgate
 # Health checks that were written for prom/pushgateway use its wget and nc.
 COPY --from=build /bin/busybox /bin/busybox
 COPY docker/entrypoint docker/healthy /usr/local/bin/
-# Created here, because the archive of classes depends on the times of the files, and the user below cannot write there.
 # A new volume gets the mode of its folder, and the container may run as any user. The files in it are private.
-RUN /opt/quorumgate/bin/quorumgate prepare \
- && ln -s /opt/quorumgate/bin/quorumgate /usr/local/bin/quorumgate \
+RUN ln -s /opt/quorumgate/bin/quorumgate /usr/local/bin/quorumgate \
  && ln -s busybox /bin/wget && ln -s busybox /bin/nc \
  && install -d -m 1777 -o 65534 -g 65534 /data /pushgateway
 USER 65534:65534

@@ -8,12 +8,15 @@ jobs:
       matrix:
         include:
           - {part: files, machine: ubuntu-24.04}
+          - {part: packages, machine: ubuntu-24.04-arm}
           - {part: image, machine: ubuntu-24.04}
           - {part: image, machine: ubuntu-24.04-arm}
     runs-on: ${{ matrix.machine }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25}
       - run: scripts/release ${{ matrix.part }} "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with: {name: '${{ matrix.part }}-${{ matrix.machine }}', path: target/release}

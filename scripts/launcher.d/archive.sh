@@ -1,83 +1,103 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with the launcher
-# Makes and finds the archives of classes, with which commands start twice as fast.
+# Makes and finds the caches of the JVM. A cache has the classes as they are once loaded, and with Java 25 also which methods get hot.
 
-# Prints the given options that change the layout of objects, because an archive fits only one layout. ZGC and heaps from 32 GiB
+# Prints the given options that change the layout of objects, because a cache fits only one layout. ZGC and heaps from 32 GiB
 # have no compressed pointers.
 layout() {
-  (($(given_mebibytes '-Xmx|-XX:MaxHeapSize=') < 32 << 10)) || echo large heap
+  (($(given_heap) < 32 << 10)) || echo large heap
   [[ $given != *-XX:* ]] || grep -oE -e '-XX:(\+UseZGC|-UseCompressedOops|-UseCompactObjectHeaders)' <<<"$given" || true
 }
 
-# The classes as the JVM keeps them once they are loaded, which halves the time of each start. Good for one build of the JVM and
-# one of the gateway: Java 25 has been seen to go on with the classes of a jar that was replaced since. A JVM that cannot use it
-# starts without. Sets where one is, or may be made: beside what is run, or else where systemd lets a service keep such things.
+# Sets $archive to where the cache for a kind of start is, or may be made: beside the program, or where systemd lets a service keep
+# such files. Its name has checksums of the JVM and the jar, because Java 25 would go on with the classes of a jar that was replaced.
+# Fails if the user has decided on caches, because Java 25 does not start with one of these options and a cache of ours.
 find_archive() {
-  local prefix=classes release folder
+  local prefix=classes release folder name
   [[ $1 == node ]] || prefix=cli-classes
+  [[ ! $given =~ [[:space:]]-(Xshare:|XX:(AOT(Mode|Cache|Configuration)|SharedArchiveFile|SharedClassListFile|DumpLoadedClassList|ArchiveClassesAtExit)) ]] || return 1
   release=$(resolve "$java") && release=${release%/bin/java}/release
   [[ -r $release ]] || return 1
+  name=$prefix-$({ cat "$release"; layout; } | cksum)-$(cksum <"$jar")
   for folder in "$home" ${CACHE_DIRECTORY:+"$CACHE_DIRECTORY"}; do
-    archive=$folder/$prefix-$({ cat "$release"; layout; } | cksum | tr ' ' -)-$(stat -c %s-%Y "$jar" 2>/dev/null || stat -f %z-%m "$jar")
+    archive=$folder/${name// /-}
     [[ ! -r $archive && ! -w $folder ]] || return 0
   done
   return 1
 }
 
-# Starts, uses and stops a separate cluster, or runs a command. At the end, the JVM writes the classes that it has loaded.
+# Runs a main class with its arguments. At its end, the JVM writes the cache. If that fails, $failure says why.
 make_archive() {
-  work=$(mktemp -d) node=
+  local write=(-XX:ArchiveClassesAtExit="$archive.$$")
+  ((java_version < 25)) || write=(-XX:AOTCacheOutput="$archive.$$" "$portable")
+  work=$(mktemp -d) node='' failure=
   # If the script is stopped meanwhile, it leaves no files.
-  trap '[[ -z $node ]] || kill -KILL "$node" 2>/dev/null && wait "$node" 2>/dev/null || true; rm -rf "$work"' EXIT
+  trap '[[ -z $node ]] || kill -KILL "$node" 2>/dev/null && wait "$node" 2>/dev/null || true; rm -rf "$work" "$archive.$$"{,.config}' EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM
-  : >"$work/log"
-  say "preparing fast starts with this JVM, once"
-  "use_$kind"
-  find "${archive%/*}" -maxdepth 1 -name "$(basename "${archive%-*-*}")*" ! -name "${archive##*/}*" -delete # those of earlier jars
-  [[ -f $work/archive ]] && mv "$work/archive" "$archive.$$" && mv "$archive.$$" "$archive" || say "that failed ($(grep -v WARNING "$work/log" | tail -n 1)); starts will take longer"
-  rm -rf "$work"
+  # Only the real node reports to systemd that it is ready.
+  env -u NOTIFY_SOCKET "$java" "${jvm[@]}" "${write[@]}" -cp "$(class_path)" "${@/#FOLDER/$work/data}" >"$work/log" 2>&1 &
+  node=$!
+  wait "$node" || true
+  failure=$(grep -m 1 'training run failed' "$work/log") || [[ -f $archive.$$ ]] || failure="the JVM wrote no cache: $(tail -n 1 "$work/log")"
+  if [[ -z $failure ]]; then
+    find "${archive%/*}" -maxdepth 1 -name "$(basename "${archive%-*-*}")*" ! -name "${archive##*/}*" -delete # those of earlier jars
+    chmod a+r "$archive.$$"
+    mv "$archive.$$" "$archive"
+  fi
+  rm -rf "$work" "$archive.$$"{,.config}
   trap - EXIT INT TERM
+  [[ -z $failure ]]
 }
+
+# Java 25 would put machine code for the builder's processor into a cache, and die of it on one with fewer features (JDK-8388703).
+portable=-XX:-AOTAdapterCaching
 
 # The endpoints are those of the environment: what an answer needs is loaded too, if there is one.
-use_verb() {
-  "$java" "${jvm[@]}" "$write_archive=$work/archive" -cp "$(class_path)" dev.quorumgate.app.Main status \
-    --timeout=2s >"$work/log" 2>&1 || true
+train_verb() { make_archive dev.quorumgate.app.Main status --timeout=2s; }
+
+train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # SECONDS of load
+
+# "quorumgate prepare". Only the optimizing compiler records profiles, and only Java 25 keeps them. Older versions gain too little
+# for the memory that a node's cache takes.
+prepare() {
+  options verb
+  find_archive verb || die "cannot make a cache: $home must be writable, and the options of the JVM must name no other cache"
+  say "preparing fast starts of commands"
+  train_verb || die "$failure"
+  ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
+  QUORUMGATE_PROFILE=throughput options node
+  find_archive node
+  say "training the cache of a node; this takes up to two minutes"
+  train_node $((java_version < 25 ? 0 : 60)) || die "$failure"
 }
 
-use_node() {
-  # Only the real node reports to systemd that it is ready.
-  env -u NOTIFY_SOCKET "$java" "${jvm[@]}" -XX:TieredStopAtLevel=1 "$write_archive=$work/archive" -cp "$(class_path)" \
-    dev.quorumgate.app.TrainingRun "$work/data" 0 >"$work/log" 2>&1 &
-  node=$!
-  wait "$node" || say "$(grep -m 1 'training run failed' "$work/log" || echo 'the training run failed'); nodes will take longer to start"
-}
-
-# Gives the JVM the archive for such a start, and makes the archive if there is none. Before that, the flags and addresses of a node are
-# checked, so that a mistake is reported at once.
+# Sets $jvm to the options for a kind of start, with its cache if there is one. A command makes its own at the first use. A node
+# does so only on request, and first checks its flags and addresses, so that a mistake is reported at once.
 with_archive() {
-  kind=$1
+  local kind=$1 is_asked=${QUORUMGATE_CLASS_ARCHIVE:-}
   shift
-  write_archive=-XX:ArchiveClassesAtExit read_archive=-XX:SharedArchiveFile no_archive_log='cds*=off'
-  # Newer JVMs also keep profiles and how classes are linked.
-  ((java_version < 25)) || write_archive=-XX:AOTCacheOutput read_archive=-XX:AOTCache no_archive_log='cds*=off,aot*=off'
   options "$kind"
-  # All of an archive stays in memory, also the classes that a node never uses.
-  [[ $kind != node || ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
-  # The user has decided on archives. Java 25 does not start if it gets one of these options and an archive of ours.
-  [[ ! $given =~ [[:space:]]-(Xshare:|XX:(AOT(Mode|Cache|Configuration)|SharedArchiveFile|SharedClassListFile|DumpLoadedClassList|ArchiveClassesAtExit)) ]] || return 0
+  if [[ $kind == node ]]; then
+    [[ $is_asked == true || ($is_asked != false && $profile != small) ]] || return 0
+  fi
   if ! find_archive "$kind"; then
-    [[ $kind != node ]] || say "QUORUMGATE_CLASS_ARCHIVE has no effect, because $home is not writable; run 'quorumgate prepare' with it as the owner"
+    [[ $kind-$is_asked != node-true ]] || say "QUORUMGATE_CLASS_ARCHIVE has no effect; run 'quorumgate prepare' with it as the owner of $home"
     return 0
   fi
   if [[ ! -f $archive ]]; then
+    [[ $kind == verb || $is_asked == true ]] || return 0
     if [[ $kind == node && $# -gt 0 ]]; then
       [[ $1 != serve ]] || shift
       "$java" "${jvm[@]}" -cp "$(class_path)" dev.quorumgate.app.Main serve --check=addresses "$@" || exit
     fi
-    make_archive
+    say "preparing fast starts with this JVM, once"
+    "train_$kind" 0 || { say "$failure; starts will take longer"; return 0; }
   fi
-  # An archive that does not fit is no error: the JVM starts without it. These options come first, so that they do not turn off a log
-  # that QUORUMGATE_JAVA_OPTS asks for.
-  jvm=("$read_archive=$archive" -Xlog:disable "-Xlog:all=error,$no_archive_log:stderr" "${jvm[@]}")
+  # A cache that does not fit is no error: the JVM starts without it, and "doctor" says so. The options for the log come first, so
+  # that they do not turn off one that QUORUMGATE_JAVA_OPTS asks for.
+  if ((java_version < 25)); then
+    jvm=("-XX:SharedArchiveFile=$archive" -Xlog:disable '-Xlog:all=error,cds*=off:stderr' "${jvm[@]}")
+  else
+    jvm=("-XX:AOTCache=$archive" -Xlog:disable '-Xlog:all=error,cds*=off,aot*=off:stderr' "${jvm[@]}" "$portable")
+  fi
 }

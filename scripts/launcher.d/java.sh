@@ -18,16 +18,23 @@ version_of() {
   printf '%s' "${text:-0}"
 }
 
+use_java_of() { # VARIABLE
+  java=${!1}/bin/java
+  java_version=$(version_of "$java")
+  ((java_version >= minimum)) || die "$1='${!1}' is not a Java of version $minimum or newer; unset or correct it"
+}
+
+# JAVA_HOME is often set for other programs, so it does not replace the Java of a package.
 find_java() {
   local candidate best='' best_version=0 version
-  if [[ -n ${JAVA_HOME:-} ]]; then
-    version=$(version_of "$JAVA_HOME/bin/java")
-    ((version >= minimum)) || die "JAVA_HOME='$JAVA_HOME' is not a Java of version $minimum or newer; unset or correct it"
-    java=$JAVA_HOME/bin/java java_version=$version
+  if [[ -n ${QUORUMGATE_JAVA_HOME:-} ]]; then
+    use_java_of QUORUMGATE_JAVA_HOME
     return
-  fi
-  if [[ -x $home/jre/bin/java ]]; then
+  elif [[ -x $home/jre/bin/java ]]; then
     java=$home/jre/bin/java java_version=$(version_of "$home/jre/bin/java")
+    return
+  elif [[ -n ${JAVA_HOME:-} ]]; then
+    use_java_of JAVA_HOME
     return
   fi
   for candidate in "$(command -v java || true)" /usr/lib/jvm/*/bin/java \

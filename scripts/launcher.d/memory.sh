@@ -1,12 +1,13 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with the launcher
-# Fits the heap, the collector and the compilers to the memory. It adds to $jvm what the options in $given leave open.
+# Fits the heap to the memory. It adds to $jvm what the options in $given leave open.
 maxima='-Xmx|MaxHeapSize|MaxRAM|RAMPercentage'
 
-# Sets $memory to the bytes that this process may use: those of the machine, or the lowest limit of its control groups.
+# Sets $memory to the MiB that this process may use: those of the machine, or the lowest limit of its control groups; 0 if unknown.
 # Sets $is_own if that limit is the one of its own group, and not one that it shares with other groups.
 find_memory() {
   local controllers path file limit is_nearest
-  [[ -r /proc/meminfo && -r /proc/self/cgroup ]] && read -r _ memory _ </proc/meminfo || return 1
+  memory=0 is_own=
+  [[ -r /proc/meminfo && -r /proc/self/cgroup ]] && read -r _ memory _ </proc/meminfo || return 0
   memory=$((memory * 1024))
   while IFS=: read -r _ controllers path; do
     [[ -z $controllers || $controllers == memory ]] || continue
@@ -22,6 +23,7 @@ find_memory() {
       path=${path%/*}
     done
   done </proc/self/cgroup
+  memory=$((memory >> 20))
 }
 
 # Prints the size in the last given option that has one of these names, in whole MiB; 0 if there is none.
@@ -34,46 +36,31 @@ given_mebibytes() {
   echo $(((bytes + (1 << 20) - 1) >> 20))
 }
 
+given_heap() { given_mebibytes '-Xmx|-XX:MaxHeapSize='; }
+
 # Java gives the heap a quarter of the memory. In a container, it gets three fifths of what exceeds 170 MiB instead. The rest is for the JVM
 # and for a command beside it. The option is left out if the heap would have at most $1 MiB.
 limit_heap() {
-  local memory is_own='' heap initial
-  find_memory || return 0
-  memory=$((memory >> 20))
-  [[ -n $is_own ]] || ((memory < 500)) || return 0
+  local heap initial
+  [[ -n $is_own ]] || ((memory > 0 && memory < 500)) || return 0
   heap=$(((memory - 170) * 3 / 5)) initial=$(given_mebibytes '-Xms|InitialHeapSize=|MinHeapSize=')
   heap=$((heap < 48 ? 48 : heap > 31 << 10 ? 31 << 10 : heap)) # from 32 GiB on, pointers would be twice as large
   [[ $given =~ $maxima ]] || ((heap <= $1)) || jvm+=("-Xmx$((initial > heap ? initial : heap))m")
 }
 
-# Fits the JVM of a node to its memory. The heap begins small, and the node shrinks it again after a burst.
-# - Below 500 MiB, there is no room for G1.
-# - The optimizing compiler pays only after minutes of full load, and until then it halves the speed (docs/performance.md). So it is only for
-#   nodes that were given 4 GiB or a heap of 2 GiB, whose scrapes and starts are such a load.
-# - G1 grows the heap when its pauses take a certain share of the time. That share is lower on machines with more memory, where G1 would take
-#   a gigabyte to save 2 %. There, the heap is made to grow about as it would with 8 GiB.
-fit_to_memory() {
-  local memory is_own='' ratio chosen
+# The heap of a node begins small, and the node shrinks it again after a burst. G1 grows it when its pauses take a certain share of the
+# time. That share is lower on machines with more memory, where G1 would take a gigabyte to save 2 %. There, the heap is made to grow
+# about as it would with 8 GiB.
+fit_heap() {
+  local ratio chosen
   [[ $given =~ -Xms|(Initial|Min)(HeapSize|RAMPercentage) ]] || jvm+=(-Xms24m)
   # A JVM does not start if this maximum is below the minimum, which is 40 by default.
   [[ $given != *MaxHeapFreeRatio* || $given == *MinHeapFreeRatio* ]] || jvm+=(-XX:MinHeapFreeRatio=10)
-  find_memory || return 0
-  memory=$((memory >> 20))
-  ratio=$(((96 << 10) / memory - 1)) chosen=$(given_mebibytes '-Xmx|-XX:MaxHeapSize=')
+  ((memory > 0)) || return 0
+  limit_heap 0
+  ratio=$(((96 << 10) / memory - 1)) chosen=$(given_heap)
   ((chosen == 0 || chosen <= memory - 170)) ||
     say "a heap of $chosen MiB does not fit into $memory MiB of memory, so the kernel may kill this node; lower -Xmx, or give it more memory"
-  if [[ $given == *TieredStopAtLevel=4* ]] || ((chosen >= 2048)) || [[ $is_own && $memory -ge 4096 ]]; then
-    # A shorter warm-up: inline less, and give the compilers more of a busy machine.
-    jvm+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:CICompilerCount=6)
-  else
-    # The interpreter would take half of a burst. So compile sooner, and with more of a busy machine.
-    jvm+=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:CICompilerCount=4 -Dquorumgate.warmUp=true)
-  fi
-  jvm+=(-XX:Tier3LoadFeedback=1000) # or the JVM would compile less when there is much to compile
-  if ((memory < 500)); then
-    jvm+=(-XX:C1MaxInlineSize=10)
-    ((${#collector[@]} == 0)) || collector=(-XX:+UseSerialGC -XX:NewRatio=6 -XX:MarkSweepDeadRatio=0)
-  fi
   if [[ ${collector[*]} == -XX:+UseG1GC ]]; then
     # G1 keeps several regions partly filled, and they would be 4 MiB each on a machine with 24 GiB.
     [[ $given == *G1HeapRegionSize* ]] || collector+=(-XX:G1HeapRegionSize=1m)

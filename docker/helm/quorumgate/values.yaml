@@ -93,6 +93,10 @@ resources:
   requests: {cpu: 250m, memory: 256Mi}
   limits: {memory: 1024Mi}
 
+# burst answers the first pushes after a start soonest. throughput takes more pushes under a lasting load. By default, a node
+# has burst, small below a memory limit of 500Mi, and throughput from 4Gi.
+profile: ""
+
 persistentVolume:
   enabled: true
   size: 10Gi

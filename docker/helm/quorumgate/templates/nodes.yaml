@@ -142,6 +142,9 @@ spec:
             - {name: QUORUMGATE_BACKUP_INTERVAL, value: {{ $backup.interval | default "6h" | quote }}}
             - {name: QUORUMGATE_BACKUP_KEEP, value: {{ $backup.keep | default 28 | quote }}}
             {{- end }}
+            {{- with .Values.profile }}
+            - {name: QUORUMGATE_PROFILE, value: {{ . }}}
+            {{- end }}
             {{- with .Values.trustedProxies }}
             - {name: QUORUMGATE_WEB_TRUSTED_PROXIES, value: {{ join "," . | quote }}}
             {{- end }}

@@ -63,6 +63,7 @@ class DeploymentFilesTest {
                 "QUORUMGATE_TLS_CERT_FILE",
                 "QUORUMGATE_TLS_KEY_FILE",
                 "QUORUMGATE_JAVA_OPTS",
+                "QUORUMGATE_PROFILE",
                 "QUORUMGATE_CLASS_ARCHIVE",
                 "QUORUMGATE_DEFAULT_STORAGE_PATH",
                 "QUORUMGATE_CACHE");

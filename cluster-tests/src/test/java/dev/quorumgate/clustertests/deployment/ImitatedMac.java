@@ -11,7 +11,7 @@ import java.util.Map;
 /** An environment for scripts with only programs that macOS has, without their GNU options, and with bash in its mode for version 3.2. */
 final class ImitatedMac {
     private static final String PROGRAMS =
-            "awk basename bash cat cksum cp curl dirname grep head ls mkdir mktemp mv nice perl ps rm"
+            "awk basename bash cat chmod cksum cp curl dirname grep head ls mkdir mktemp mv nice perl ps rm"
                     + " sh sleep tail tee tr uname wc";
 
     /** What runs before the real program. */

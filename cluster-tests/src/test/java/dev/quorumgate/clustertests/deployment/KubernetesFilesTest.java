@@ -95,6 +95,17 @@ class KubernetesFilesTest {
         assertThat(MANIFEST).content().doesNotContain(variable);
     }
 
+    @Test
+    void theProfileReachesTheNodes() throws Exception {
+        Shell.Result rendered = Chart.template("profile: throughput");
+
+        assertThat(environment(Manifest.parse(rendered.output()).workload("quorumgate")))
+                .containsEntry("QUORUMGATE_PROFILE", "throughput");
+        assertThat(Chart.template("profile: fast").output())
+                .contains("profile", "throughput")
+                .doesNotContain("kind:");
+    }
+
     @ParameterizedTest
     @CsvSource({"1.27.0, false", "1.33.5, false", "1.34.0-gke.1, true"})
     void trafficFallsBackToAnotherMachineInEachVersion(String version, boolean prefersOwn) throws Exception {

@@ -1,6 +1,7 @@
 package dev.quorumgate.clustertests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.Build;
@@ -31,6 +32,7 @@ class LauncherTest {
     private static final String JAVA = """
             #!/bin/sh
             [ "$1" = -version ] && echo 'openjdk version "17.0.1"' >&2 && exit
+            for each; do case $each in -XX:AOTCacheOutput=*) : >"${each#*=}" ;; esac; done
             [ -n "$PRINT_OPTIONS" ] && echo "$@" && exit
             echo "storage path: ${QUORUMGATE_STORAGE_PATH-${QUORUMGATE_DEFAULT_STORAGE_PATH-default}}"
             """;
@@ -148,9 +150,45 @@ class LauncherTest {
     }
 
     @Test
-    void aNodeHasAnArchiveOnlyOnRequest() throws Exception {
+    void aNodeUsesAPreparedCacheAndTrainsNone() throws Exception {
+        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache", "preparing");
+
+        optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "prepare");
+
+        for (String variable : List.of("QUORUMGATE_PROFILE=", "QUORUMGATE_PROFILE=throughput")) {
+            assertThat(optionsOnJava25(variable, "serve")).contains("-XX:AOTCache=", "-XX:-AOTAdapterCaching");
+        }
+        for (String variable : List.of("QUORUMGATE_CLASS_ARCHIVE=false", "QUORUMGATE_PROFILE=small")) {
+            assertThat(optionsOnJava25(variable, "serve")).doesNotContain("AOTCache");
+        }
+        Files.writeString(home.resolve("quorumgate-node.jar"), "another build");
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
+    }
+
+    @Test
+    void aVariableChoosesTheProfileIfTheMemoryAllowsIt() throws Exception {
+        List<String> throughput = List.of("PRINT_OPTIONS=yes", "QUORUMGATE_PROFILE=throughput");
+
+        assertThat(optionsWith(throughput, 24, "max", "serve"))
+                .contains("-Dquorumgate.profile=throughput")
+                .doesNotContain("TieredStopAtLevel");
+        assertThat(optionsWith(throughput, 24, Long.toString(256L << 20), "serve"))
+                .contains("the profile throughput needs 500 MiB", "-Dquorumgate.profile=small", "UseSerialGC");
+        assertThatThrownBy(() -> run(List.of("QUORUMGATE_PROFILE=fast"), parent, "serve"))
+                .hasMessageContaining("expected burst, throughput or small, got 'fast'");
+    }
+
+    @Test
+    void onlyItsOwnVariableReplacesTheJavaOfAPackage() throws Exception {
+        Path own = Files.createDirectories(home.resolve("jre/bin")).resolve("java");
+        Files.writeString(own, JAVA.replace("storage path", "own Java"));
+        assertThat(own.toFile().setExecutable(true)).isTrue();
+
+        assertThat(run(parent, "status")).startsWith("own Java");
+        assertThat(run(List.of("JAVA_HOME=/nowhere"), parent, "status")).startsWith("own Java");
+        assertThat(run(List.of("QUORUMGATE_JAVA_HOME=" + parent.resolve("java")), parent, "status"))
+                .startsWith("storage path");
     }
 
     @Test
@@ -206,22 +244,17 @@ class LauncherTest {
     }
 
     private String options(long gibibytes, String limit, String given, String argument) throws Exception {
+        return optionsWith(List.of("PRINT_OPTIONS=yes", "QUORUMGATE_JAVA_OPTS=" + given), gibibytes, limit, argument);
+    }
+
+    private String optionsWith(List<String> variables, long gibibytes, String limit, String argument) throws Exception {
         assumeTrue(Shell.run(List.of("unshare", "-rm", "true")).succeeded(), "skipped: there are no user namespaces");
         Files.writeString(parent.resolve("meminfo"), "MemTotal: " + (gibibytes << 20) + " kB\n");
         Files.writeString(Files.createDirectories(parent.resolve("cgroup")).resolve("memory.max"), limit + "\n");
         String mounted = "mount --bind meminfo /proc/meminfo && mount --bind cgroup /sys/fs/cgroup && exec \"$@\"";
-        return run(
-                List.of(
-                        "PRINT_OPTIONS=yes",
-                        "QUORUMGATE_JAVA_OPTS=" + given,
-                        "unshare",
-                        "-rm",
-                        "sh",
-                        "-c",
-                        mounted,
-                        "sh"),
-                parent,
-                argument);
+        List<String> forEnv = new ArrayList<>(variables);
+        forEnv.addAll(List.of("unshare", "-rm", "sh", "-c", mounted, "sh"));
+        return run(forEnv, parent, argument);
     }
 
     private String run(Path folder, String... arguments) throws Exception {

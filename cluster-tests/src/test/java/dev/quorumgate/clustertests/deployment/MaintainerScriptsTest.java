@@ -50,7 +50,7 @@ class MaintainerScriptsTest {
         List<String> upgraded = call("postinst", "configure", "0.1.0");
 
         assertThat(upgraded)
-                .containsSubsequence("quorumgate prepare", "deb-systemd-invoke restart quorumgate.service")
+                .containsSubsequence("quorumgate --version", "deb-systemd-invoke restart quorumgate.service")
                 .filteredOn(line -> line.startsWith("deb-systemd-invoke"))
                 .hasSize(1);
         assertThat(call("postinst", "abort-upgrade", "0.2.0")).contains("deb-systemd-invoke start quorumgate.service");

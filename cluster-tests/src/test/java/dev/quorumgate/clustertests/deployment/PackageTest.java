@@ -124,9 +124,14 @@ class PackageTest {
         String script = Build.root().resolve("scripts/package").toString();
         Path folder = run.folder("package");
 
-        Shell.Result tried = Shell.run(List.of(script, "--deb", "--output", folder.toString()));
+        Shell.Result tried = Shell.run(List.of(script, "--deb", "--without-java", "--output", folder.toString()));
         Shell.Result again = Shell.run(List.of(
-                script, "--deb", "--unchecked", "--output", run.folder("again").toString()));
+                script,
+                "--deb",
+                "--without-java",
+                "--unchecked",
+                "--output",
+                run.folder("again").toString()));
 
         assertThat(tried.exitCode()).as(tried.output()).isZero();
         assertThat(tried.output()).contains("unpacked elsewhere, pushed to, scraped and stopped");

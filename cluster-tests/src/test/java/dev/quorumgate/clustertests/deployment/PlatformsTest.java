@@ -44,6 +44,7 @@ class PlatformsTest {
                 "lock.sh",
                 "launcher.d/java.sh",
                 "launcher.d/memory.sh",
+                "launcher.d/profile.sh",
                 "launcher.d/archive.sh"
             })
     void usesNoSyntaxThatMacOsLacks(String script) {
@@ -62,7 +63,9 @@ class PlatformsTest {
         Path home = run.folder("a home");
         Path bin = run.folder("bin");
         Path jdk = home.resolve("Library/Java/JavaVirtualMachines/a.jdk/Contents/Home");
-        ImitatedMac.program(jdk.resolve("bin/java"), "echo \"java $*\"");
+        ImitatedMac.program(
+                jdk.resolve("bin/java"),
+                "for each; do case $each in -XX:AOTCacheOutput=*) : >\"${each#*=}\" ;; esac; done; echo \"java $*\"");
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99\"\n");
         ImitatedMac.program(
                 bin.resolve("mvn"), "echo >>builds; sleep 1; : >node/target/quorumgate-node-1.jar; echo BUILD SUCCESS");
@@ -75,7 +78,7 @@ class PlatformsTest {
                 home, ImitatedMac.environment(bin), "export HOME=$PWD JAVA_HOME=; ./q build & ./q status; wait $!");
 
         assertThat(output)
-                .containsPattern("java -XX:AOTCache=.*/cli-classes-\\d+-\\d+-0-\\d+ .*Main status")
+                .containsPattern("java -XX:AOTCache=.*/cli-classes-\\d+-\\d+-\\d+-0 .*Main status")
                 .doesNotContain("illegal option", "not found");
         assertThat(home.resolve("builds")).content().isEqualTo("\n");
     }

@@ -41,7 +41,7 @@ class MemoryLimitTest {
 
     @Test
     void threeMembersLiveIn256MibEach(TestRun run) throws Exception {
-        Shell.require(List.of(LAUNCHER, "prepare"));
+        Shell.require(List.of(LAUNCHER, "--version"));
         TestCluster.Builder plan = run.cluster()
                 .nodes(3)
                 .program(temporary -> List.of(LAUNCHER, "serve"))
