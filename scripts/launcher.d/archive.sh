@@ -9,15 +9,20 @@ layout() {
 }
 
 # Sets $archive to where the cache for a kind of start is, or may be made: beside the program, or where systemd lets a service keep
-# such files. Its name has checksums of the JVM and the jar, because Java 25 would go on with the classes of a jar that was replaced.
+# such files. The JVM rejects a cache if a jar has another time, as after "cp -r". The name for commands has that time, so they make a
+# new cache. The name for nodes has the checksum of the jar, so they pass on the old one, and "doctor" can say that it is rejected.
 # Fails if the user has decided on caches, because Java 25 does not start with one of these options and a cache of ours.
 find_archive() {
-  local prefix=classes release folder name
-  [[ $1 == node ]] || prefix=cli-classes
+  local release folder name
   [[ ! $given =~ [[:space:]]-(Xshare:|XX:(AOT(Mode|Cache|Configuration)|SharedArchiveFile|SharedClassListFile|DumpLoadedClassList|ArchiveClassesAtExit)) ]] || return 1
   release=$(resolve "$java") && release=${release%/bin/java}/release
   [[ -r $release ]] || return 1
-  name=$prefix-$({ cat "$release"; layout; } | cksum)-$(cksum <"$jar")
+  name=classes-$({ cat "$release"; layout; } | cksum)
+  if [[ $1 == node ]]; then
+    name+=-$(cksum <"$jar")
+  else
+    name=cli-$name-$(stat -c %s-%Y "$jar" 2>/dev/null || stat -f %z-%m "$jar")
+  fi
   for folder in "$home" ${CACHE_DIRECTORY:+"$CACHE_DIRECTORY"}; do
     archive=$folder/${name// /-}
     [[ ! -r $archive && ! -w $folder ]] || return 0
@@ -29,7 +34,8 @@ find_archive() {
 make_archive() {
   local write=(-XX:ArchiveClassesAtExit="$archive.$$")
   ((java_version < 25)) || write=(-XX:AOTCacheOutput="$archive.$$" "$portable")
-  work=$(mktemp -d) node='' failure=
+  node='' failure='there is no temporary folder'
+  work=$(mktemp -d) || return 1
   # If the script is stopped meanwhile, it leaves no files.
   trap '[[ -z $node ]] || kill -KILL "$node" 2>/dev/null && wait "$node" 2>/dev/null || true; rm -rf "$work" "$archive.$$"{,.config}' EXIT
   trap 'exit 130' INT
@@ -62,6 +68,7 @@ train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # SECO
 prepare() {
   options verb
   find_archive verb || die "cannot make a cache: $home must be writable, and the options of the JVM must name no other cache"
+  [[ -w ${archive%/*} ]] || { say "the caches in $home are kept, because it is not writable"; return 0; }
   say "preparing fast starts of commands"
   train_verb || die "$failure"
   ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0

@@ -177,6 +177,8 @@ class LauncherTest {
                 .contains("the profile throughput needs 500 MiB", "-Dquorumgate.profile=small", "UseSerialGC");
         assertThatThrownBy(() -> run(List.of("QUORUMGATE_PROFILE=fast"), parent, "serve"))
                 .hasMessageContaining("expected burst, throughput or small, got 'fast'");
+        assertThatThrownBy(() -> run(List.of("QUORUMGATE_PROFILE=fast"), parent, "serve", "--check=config"))
+                .hasMessageContaining("got 'fast'");
     }
 
     @Test

@@ -83,12 +83,16 @@ class MaintainerScriptsTest {
     @Test
     void removalStopsTheNodeFirstAndKeepsTheData() throws Exception {
         Path archive = file("usr/lib/quorumgate/classes-1-2-3");
+        Path shipped = file("usr/lib/quorumgate/classes-4-5-6");
+        Files.writeString(programs.resolve("dpkg-query"), "#!/bin/sh\n[ \"$2\" = /usr/lib/quorumgate/classes-4-5-6 ]\n");
+        assertThat(programs.resolve("dpkg-query").toFile().setExecutable(true)).isTrue();
         Path cache = file("var/cache/quorumgate/classes-1-2-3");
         Path data = file("var/lib/quorumgate/identity");
 
         assertThat(call("prerm", "remove")).containsExactly("deb-systemd-invoke stop quorumgate.service");
         call("postrm", "remove");
         assertThat(archive).doesNotExist();
+assertThat(shipped).exists();
         Shell.Result purged = run("postrm", "purge");
 
         assertThat(purged.exitCode()).isZero();

@@ -78,7 +78,7 @@ class PlatformsTest {
                 home, ImitatedMac.environment(bin), "export HOME=$PWD JAVA_HOME=; ./q build & ./q status; wait $!");
 
         assertThat(output)
-                .containsPattern("java -XX:AOTCache=.*/cli-classes-\\d+-\\d+-\\d+-0 .*Main status")
+                .containsPattern("java -XX:AOTCache=.*/cli-classes-\\d+-\\d+-0-\\d+ .*Main status")
                 .doesNotContain("illegal option", "not found");
         assertThat(home.resolve("builds")).content().isEqualTo("\n");
     }

@@ -36,6 +36,9 @@ public final class WarmUp {
     /** A trained cache has the JVM compile hot methods at their first calls. More groups would mostly delay the start. */
     private static final int GROUPS_WITH_CACHE = 25;
 
+    /** A starved node is better ready and slow. */
+    private static final long WAIT_MILLIS_MAX = 10_000;
+
     private final JavaRuntime java;
     private final Thread thread;
 
@@ -52,7 +55,7 @@ public final class WarmUp {
     /** Returns when the node may report that it is ready. Without a cache, the warm-up takes too long for that, and begins only now. */
     public void beforeReady() throws InterruptedException {
         if (java.usesCache()) {
-            thread.join();
+            thread.join(WAIT_MILLIS_MAX);
         } else {
             thread.start();
         }

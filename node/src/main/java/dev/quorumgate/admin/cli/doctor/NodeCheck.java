@@ -173,7 +173,8 @@ final class NodeCheck {
                     name,
                     found + "; it has rejected its cache '" + reply.getJavaCacheFile()
                             + "', so its start and its first burst are slower",
-                    "QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why; remove a Java agent, or install the package again");
+                    "if the package was copied without the times of its files, unpack it again or run 'quorumgate prepare';"
+ + " otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
         }
     }
 
