@@ -74,8 +74,8 @@ prepare() {
   ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
   QUORUMGATE_PROFILE=throughput options node
   find_archive node
-  say "training the cache of a node; this takes up to two minutes"
-  train_node $((java_version < 25 ? 0 : 60)) || die "$failure"
+  say "training the cache of a node; this takes a minute or two"
+  train_node $((java_version < 25 ? 0 : 30)) || die "$failure" # a longer run makes the cache larger, and all of it stays in memory
 }
 
 # Sets $jvm to the options for a kind of start, with its cache if there is one. A command makes its own at the first use. A node

@@ -231,6 +231,7 @@ final class NodeAssembly implements Closeable {
         HttpServer http = serveClients(services, webConfig);
         webUrl = webUrl(http, bootstrap.self());
         WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
+        warmUp.whileStarting();
         parts.opened("leadership", node::transferLeadershipAtStop);
 
         bootstrap.searchCluster(config.restoreFrom().isPresent(), this::showWaiting);

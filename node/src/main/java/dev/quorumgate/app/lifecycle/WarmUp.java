@@ -17,6 +17,8 @@ import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.view.Groups;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,20 +35,28 @@ public final class WarmUp {
     /** Enough for the thresholds of the launcher's profiles, both with new groups and with existing ones. */
     static final int GROUPS = 100;
 
-    /** A trained cache has the JVM compile hot methods at their first calls. More groups would mostly delay the start. */
-    private static final int GROUPS_WITH_CACHE = 25;
+    /** More would delay the start by more than they shorten a burst at the moment of readiness. */
+    private static final int GROUPS_BEFORE_READY = 25;
 
     /** A starved node is better ready and slow. */
     private static final long WAIT_MILLIS_MAX = 10_000;
 
+    private final NodeServices node;
     private final JavaRuntime java;
-    private final Thread thread;
+    private final Thread thread = new Thread(this::runIfWanted, "warm-up");
+    private final CountDownLatch firstGroups = new CountDownLatch(GROUPS_BEFORE_READY);
 
-    /** Begins at once if the JVM has a trained cache, because the node then mostly waits for the other members. */
+    /** Once the node has applied this command, real pushes have done the rest of the work, and need the processor. */
+    private volatile long lastSequence = Long.MAX_VALUE;
+
     public WarmUp(NodeServices node, JavaRuntime java) {
+        this.node = node;
         this.java = java;
-        this.thread = new Thread(() -> runIfWanted(node), "warm-up");
         thread.setDaemon(true);
+    }
+
+    /** Begins if the JVM has a trained cache, because the node then mostly waits for the other members. */
+    public void whileStarting() {
         if (java.usesCache()) {
             thread.start();
         }
@@ -54,26 +64,31 @@ public final class WarmUp {
 
     /** Returns when the node may report that it is ready. Without a cache, the warm-up takes too long for that, and begins only now. */
     public void beforeReady() throws InterruptedException {
-        if (java.usesCache()) {
-            thread.join(WAIT_MILLIS_MAX);
-        } else {
+        if (!java.usesCache()) {
             thread.start();
+        } else if (!firstGroups.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+            logger.info("the warm-up takes long, and goes on in the background");
         }
+        lastSequence = node.reader().latest().position().sequence() + 3 * GROUPS;
     }
 
-    private void runIfWanted(NodeServices node) {
+    private void runIfWanted() {
         try {
             if (Boolean.parseBoolean(System.getProperty(
                     PROPERTY, Boolean.toString(!java.profile().isEmpty())))) {
-                run(node, java.usesCache() ? GROUPS_WITH_CACHE : GROUPS);
+                run();
             }
         } catch (Exception e) {
             logger.warn("the warm-up failed, so the first burst of pushes will be slower", e);
+        } finally {
+            while (firstGroups.getCount() > 0) {
+                firstGroups.countDown();
+            }
         }
     }
 
     /** Returns what the pushes have stored. */
-    static Groups run(NodeServices node, int groups) throws Exception {
+    Groups run() throws Exception {
         ScratchLog log = new ScratchLog();
         HeapPlan plan = HeapPlan.ofThisProcess();
         PushSettings settings = node.pushes().settings();
@@ -85,10 +100,13 @@ public final class WarmUp {
                 InProcessServer server =
                         new NodeApi(scratch, NodeConfig.Web.on(List.of()), none, limits).servePushesInProcess()) {
             SampleRequests requests = new SampleRequests("Connection: close\r\n");
-            for (int group = 0; group < groups; group++) {
+            for (int group = 0;
+                    group < GROUPS && node.reader().latest().position().sequence() < lastSequence;
+                    group++) {
                 server.send(requests.push("PUT", group, 1));
                 server.send(requests.push("PUT", group, 2));
                 server.send(requests.ping(group));
+                firstGroups.countDown();
             }
         }
         return log.latest();

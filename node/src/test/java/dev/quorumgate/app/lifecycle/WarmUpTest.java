@@ -2,20 +2,36 @@ package dev.quorumgate.app.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.view.Groups;
 import org.junit.jupiter.api.Test;
 
 class WarmUpTest {
+    private static final JavaRuntime WITHOUT_LAUNCHER = new JavaRuntime("17", "", "", false);
+
     @Test
     void itsPushesAreAppliedAndLeaveNoTraceInTheNode() throws Exception {
         try (TestServer node = TestServer.with().start()) {
-            Groups scratch = WarmUp.run(node.services, WarmUp.GROUPS);
+            Groups scratch = new WarmUp(node.services, WITHOUT_LAUNCHER).run();
 
             assertThat(scratch.byKey().size()).isEqualTo(WarmUp.GROUPS);
             assertThat(scratch.seriesCount()).isGreaterThanOrEqualTo(4 * WarmUp.GROUPS);
             assertThat(node.log.commands()).isEmpty();
             assertThat(node.get("/metrics").text()).doesNotContain("warm-up", "handler=\"push\"", "handler=\"ping\"");
+        }
+    }
+
+    @Test
+    void itEndsOnceRealPushesHaveDoneItsWork() throws Exception {
+        try (TestServer node = TestServer.with().start()) {
+            WarmUp warmUp = new WarmUp(node.services, WITHOUT_LAUNCHER);
+            warmUp.beforeReady();
+            for (int i = 0; i < 3 * WarmUp.GROUPS; i++) {
+                assertThat(node.get("/ping/job/real/0").status()).isEqualTo(200);
+            }
+
+            assertThat(warmUp.run().byKey().size()).isZero();
         }
     }
 }
