@@ -85,6 +85,7 @@ with_archive() {
   shift
   options "$kind"
   if [[ $kind == node ]]; then
+    [[ ${is_asked:-true} =~ ^(true|false)$ ]] || say "QUORUMGATE_CLASS_ARCHIVE: expected true or false, got '$is_asked'; it has no effect"
     [[ $is_asked == true || ($is_asked != false && $profile != small) ]] || return 0
   fi
   if ! find_archive "$kind"; then

@@ -161,7 +161,8 @@ class LauncherTest {
         for (String variable : List.of("QUORUMGATE_CLASS_ARCHIVE=false", "QUORUMGATE_PROFILE=small")) {
             assertThat(optionsOnJava25(variable, "serve")).doesNotContain("AOTCache");
         }
-        Files.writeString(home.resolve("quorumgate-node.jar"), "another build");
+        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=0", "serve")).contains("expected true or false, got '0'");
+Files.writeString(home.resolve("quorumgate-node.jar"), "another build");
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
     }
