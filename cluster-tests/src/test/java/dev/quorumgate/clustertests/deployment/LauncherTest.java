@@ -162,7 +162,7 @@ class LauncherTest {
             assertThat(optionsOnJava25(variable, "serve")).doesNotContain("AOTCache");
         }
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=0", "serve")).contains("expected true or false, got '0'");
-Files.writeString(home.resolve("quorumgate-node.jar"), "another build");
+        Files.writeString(home.resolve("quorumgate-node.jar"), "another build");
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
     }

@@ -84,7 +84,8 @@ class MaintainerScriptsTest {
     void removalStopsTheNodeFirstAndKeepsTheData() throws Exception {
         Path archive = file("usr/lib/quorumgate/classes-1-2-3");
         Path shipped = file("usr/lib/quorumgate/classes-4-5-6");
-        Files.writeString(programs.resolve("dpkg-query"), "#!/bin/sh\n[ \"$2\" = /usr/lib/quorumgate/classes-4-5-6 ]\n");
+        Files.writeString(
+                programs.resolve("dpkg-query"), "#!/bin/sh\n[ \"$2\" = /usr/lib/quorumgate/classes-4-5-6 ]\n");
         assertThat(programs.resolve("dpkg-query").toFile().setExecutable(true)).isTrue();
         Path cache = file("var/cache/quorumgate/classes-1-2-3");
         Path data = file("var/lib/quorumgate/identity");
@@ -92,7 +93,7 @@ class MaintainerScriptsTest {
         assertThat(call("prerm", "remove")).containsExactly("deb-systemd-invoke stop quorumgate.service");
         call("postrm", "remove");
         assertThat(archive).doesNotExist();
-assertThat(shipped).exists();
+        assertThat(shipped).exists();
         Shell.Result purged = run("postrm", "purge");
 
         assertThat(purged.exitCode()).isZero();

@@ -48,7 +48,8 @@ class PackagedJavaTest {
         Path emulated = run.folder("emulated");
         Files.copy(home.resolve("jre/release"), emulated.resolve("release"));
         ImitatedMac.program(
-                emulated.resolve("bin/java"), "exec qemu-x86_64 -cpu Nehalem '" + home.resolve("jre/bin/java") + "' \"$@\"");
+                emulated.resolve("bin/java"),
+                "exec qemu-x86_64 -cpu Nehalem '" + home.resolve("jre/bin/java") + "' \"$@\"");
         for (String profile : List.of("burst", "throughput")) {
             // "recover" has the options of a node.
             assertThat(Shell.require(List.of(

@@ -61,7 +61,8 @@ class ScriptsTest {
     @Test
     void servesWithAClassArchive(TestRun run) throws Exception {
         // The nodes of later tests would use it.
-        run.atEnd(() -> Shell.require(List.of("bash", "-c", "rm -f \"$0\"/node/target/classes-*", Build.root().toString())));
+        run.atEnd(() -> Shell.require(List.of(
+                "bash", "-c", "rm -f \"$0\"/node/target/classes-*", Build.root().toString())));
         assertThat(serve(run, "QUORUMGATE_CLASS_ARCHIVE=true"))
                 .noneMatch(line -> line.contains("will take longer") || line.contains("has no effect"));
         assertThat(Build.root().resolve("node/target")).isDirectoryContaining("glob:**/classes-*");

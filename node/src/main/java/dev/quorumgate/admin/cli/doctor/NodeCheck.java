@@ -174,7 +174,7 @@ final class NodeCheck {
                     found + "; it has rejected its cache '" + reply.getJavaCacheFile()
                             + "', so its start and its first burst are slower",
                     "if the package was copied without the times of its files, unpack it again or run 'quorumgate prepare';"
- + " otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
+                            + " otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
         }
     }
 
