@@ -38,18 +38,19 @@ final class BurstBench {
         Table table = new Table("etcd", columns.keySet().toArray(String[]::new));
         for (int round = 0; round < plan.rounds(); round++) {
             for (double idle : new double[] {0, plan.seconds(IDLE_SECONDS)}) {
-                for (String column : columns.keySet()) {
-                    measure(table, column, idle);
+                for (Map.Entry<String, Start> column : columns.entrySet()) {
+                    measure(table, column.getKey(), column.getValue(), idle);
                 }
             }
         }
         return table;
     }
 
-    private void measure(Table table, String column, double idleSeconds) throws IOException, InterruptedException {
+    private void measure(Table table, String column, Start start, double idleSeconds)
+            throws IOException, InterruptedException {
         try (TestRun run = new TestRun(Path.of("bench/burst"))) {
             long begun = System.nanoTime();
-            Subject subject = columns.get(column).in(run);
+            Subject subject = start.in(run);
             table.add("start until ready, s", column, (System.nanoTime() - begun) / 1e9);
             TimeUnit.MILLISECONDS.sleep((long) (idleSeconds * 1e3));
             Burst burst = burst(subject);

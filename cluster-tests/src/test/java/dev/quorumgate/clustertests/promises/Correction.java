@@ -40,6 +40,7 @@ enum Correction {
 
     private static final Pattern PUSHED_AGAIN = Pattern.compile("\"pushed_again\" ?: ?[1-9]");
 
+    @SuppressWarnings("ImmutableEnumChecker") // List.of
     private final List<String> revisions;
 
     Correction(String... revisions) {
