@@ -117,6 +117,16 @@ class LauncherTest {
         assertThat(options(24, "max", "-Xms1g")).doesNotContain("-Xms24m");
     }
 
+    /** Without the option, parallel compressed scrapes end a node whose heap still has room. Java 25 does not know it. */
+    @Test
+    void anOlderJavaKeepsWaitingForACollection() throws Exception {
+        assertThat(options(24, "max", "")).contains("-XX:GCLockerRetryAllocationCount=1000");
+
+        Files.writeString(parent.resolve("java/bin/java"), JAVA.replace("17.0.1", "25.0.1"));
+
+        assertThat(options(24, "max", "")).contains("UseCompactObjectHeaders").doesNotContain("GCLocker");
+    }
+
     @Test
     void onlyLargeNodesGetTheOptimizingCompiler() throws Exception {
         assertThat(List.of(options(24, "max", ""), options(24, Long.toString(1L << 30), "")))

@@ -7,6 +7,7 @@ import java.util.List;
 /** Command lines of JVMs that are cheap to start: many of them share two cores. */
 public final class JavaCommand {
     private static final int FIRST_TO_ASK_FOR_NATIVE_ACCESS = 22;
+    private static final int FIRST_WITHOUT_GC_LOCKER = 25;
 
     private JavaCommand() {}
 
@@ -25,6 +26,10 @@ public final class JavaCommand {
                 "-Xlog:all=error:stderr"));
         if (Runtime.version().feature() >= FIRST_TO_ASK_FOR_NATIVE_ACCESS) {
             command.add("--enable-native-access=ALL-UNNAMED");
+        }
+        if (Runtime.version().feature() < FIRST_WITHOUT_GC_LOCKER) {
+            // As in the launcher: otherwise compressed scrapes can cause a false OutOfMemoryError.
+            command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:GCLockerRetryAllocationCount=1000"));
         }
         command.addAll(options);
         command.addAll(List.of("-cp", classPath));
