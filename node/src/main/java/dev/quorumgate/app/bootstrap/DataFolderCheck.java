@@ -95,7 +95,8 @@ public final class DataFolderCheck {
         if (!known.node().equals(flags.self().name())) {
             throw new IOException(owner + "and this one is started as '"
                     + flags.self().name() + "'; start it with --cluster.node-id=" + known.node()
-                    + ", or give it its own --storage.path, or empty the folder if you do not need its data"
+                    + ", or give it its own --storage.path"
+                    + (isSingleNode(folder, known) ? ", or empty the folder if you do not need its data" : "")
                     + lastStart(folder));
         }
         if (known.isJoining() && flags.join().isEmpty()) {
@@ -121,6 +122,14 @@ public final class DataFolderCheck {
                             + " configuration, which is used instead",
                     known.initialMembers());
         }
+    }
+
+    /** The folder of a member may have the last copy of a push, so nobody is advised to empty it. */
+    private static boolean isSingleNode(DataFolder folder, DataFolder.Identity known) throws IOException {
+        return known.beganAlone()
+                && StoredConfiguration.read(folder.path(), known.clusterId())
+                        .filter(members -> members.all().size() > 1)
+                        .isEmpty();
     }
 
     private static String lastStart(DataFolder folder) throws IOException {

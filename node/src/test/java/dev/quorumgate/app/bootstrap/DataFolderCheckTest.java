@@ -71,6 +71,21 @@ class DataFolderCheckTest {
         assertThat(folder.identity()).contains(restored());
     }
 
+    @Test
+    void advisesToEmptyOnlyTheFolderOfASingleNode() throws Exception {
+        NodeConfig.Cluster renamed =
+                NodeConfigReader.read(List.of("--cluster.node-id=n2"), Map.of()).cluster();
+        DataFolderCheck.of(folder, NodeConfigReader.read(List.of(), Map.of()).cluster());
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, renamed)).hasMessageContaining("or empty the folder");
+
+        folder.mark(restored());
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n2", MEMBERS)))
+                .hasMessageContaining("start it with --cluster.node-id=n1")
+                .hasMessageNotContaining("empty the folder");
+    }
+
     /** Raft's leader never forgets the address of an id. */
     @Test
     void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
