@@ -79,6 +79,7 @@ class BodyMemoryTest {
             for (int i = 0; i < 100; i++) {
                 send(server, TWO_PARTS + PART);
             }
+            await().until(() -> server.bodies.memory().paused() > 80);
 
             assertThat(server.put(GROUP, PART + PART).status()).isEqualTo(200);
 

@@ -22,6 +22,7 @@ import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,11 @@ class MixedModelTest {
 
             Map<String, Double> scrape = Samples.scraped(running, cache);
             assertAllStoredValuesAreIn(scrape);
-            new Effect(before.rules().document(), Samples.scraped(before, cache), scrape)
+            Map<String, Double> earlier = new HashMap<>(Samples.scraped(before, cache));
+            if (outcome instanceof Outcome.Restored) {
+                earlier.keySet().removeAll(replacedByNewerPushes(before));
+            }
+            new Effect(before.rules().document(), earlier, scrape)
                     .assertIsThatOf(batch.commands().get(last), outcome);
         }
         assertThat(Views.dump(throughStore(running, folder))).isEqualTo(Views.dump(running));
@@ -136,6 +141,26 @@ class MixedModelTest {
                             .as("stored %s", series)
                             .isEqualTo(value));
         }
+    }
+
+    /** An import brings old values. Unless they are totals, an undo replaces them with those of a newer push. */
+    private Set<String> replacedByNewerPushes(Groups before) throws IOException {
+        List<GroupFamily> replaced = new ArrayList<>();
+        before.byKey().forEachEntry((key, group) -> {
+            if (!group.hasExports()
+                    && before.rules().document().aggregationOf(key).isEmpty()) {
+                group.families().all().stream()
+                        .filter(held -> running.family(key, held.name())
+                                .filter(now -> now.pushedAtNanos() > held.pushedAtNanos())
+                                .isPresent())
+                        .forEach(replaced::add);
+            }
+        });
+        Set<String> series = new HashSet<>();
+        for (GroupFamily held : replaced) {
+            series.addAll(Samples.of(held.family(), name -> name).keySet());
+        }
+        return series;
     }
 
     private static Groups throughStore(Groups view, Path folder) throws IOException {
