@@ -78,7 +78,7 @@ class SmallHeapTest {
             assertThat(node.isRunning()).isTrue();
             assertThat(node.log().says("NOMEMORY")).isFalse();
         }
-        assertThat(cluster.cli().run("doctor").out()).contains("holds about this: ", "OTLP senders");
+        assertThat(cluster.cli().run("doctor", "--all").out()).contains("holds about this: ", "OTLP senders");
     }
 
     /** The leader has the usual heap, so only the report of the small member can limit the tables. */
