@@ -124,7 +124,7 @@ public final class DataFolderCheck {
         }
     }
 
-    /** The folder of a member may have the last copy of a push, so nobody is advised to empty it. */
+    /** The folder of a member may have the last copy of a push, so the error must not suggest emptying it. */
     private static boolean isSingleNode(DataFolder folder, DataFolder.Identity known) throws IOException {
         return known.beganAlone()
                 && StoredConfiguration.read(folder.path(), known.clusterId())
