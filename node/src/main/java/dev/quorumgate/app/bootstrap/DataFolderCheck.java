@@ -89,14 +89,14 @@ public final class DataFolderCheck {
         // This comes before the name, which follows from the list.
         if (isFounder && beganAlone && flags.join().isEmpty() && !flags.isAlone()) {
             throw new IOException(owner + "of a cluster of its own, not of '" + listed(flags)
-                    + "'; start it without --cluster.initial-members, give it another --storage.path, or empty the"
-                    + " folder if nothing in it is needed" + lastStart(folder));
+                    + "'; start it without --cluster.initial-members, or give it another --storage.path"
+                    + adviceToEmpty(folder, known) + lastStart(folder));
         }
         if (!known.node().equals(flags.self().name())) {
             throw new IOException(owner + "and this one is started as '"
                     + flags.self().name() + "'; start it with --cluster.node-id=" + known.node()
                     + ", or give it its own --storage.path"
-                    + (isSingleNode(folder, known) ? ", or empty the folder if you do not need its data" : "")
+                    + adviceToEmpty(folder, known)
                     + lastStart(folder));
         }
         if (known.isJoining() && flags.join().isEmpty()) {
@@ -125,11 +125,12 @@ public final class DataFolderCheck {
     }
 
     /** The folder of a member may have the last copy of a push, so the error must not suggest emptying it. */
-    private static boolean isSingleNode(DataFolder folder, DataFolder.Identity known) throws IOException {
-        return known.beganAlone()
+    private static String adviceToEmpty(DataFolder folder, DataFolder.Identity known) throws IOException {
+        boolean isSingleNode = known.beganAlone()
                 && StoredConfiguration.read(folder.path(), known.clusterId())
                         .filter(members -> members.all().size() > 1)
                         .isEmpty();
+        return isSingleNode ? ", or empty the folder if you do not need its data" : "";
     }
 
     private static String lastStart(DataFolder folder) throws IOException {

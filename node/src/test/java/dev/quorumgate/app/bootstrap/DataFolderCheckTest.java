@@ -23,6 +23,7 @@ class DataFolderCheckTest {
     private static final String MEMBERS = "n1=h1:9191:9192,n2=h2:9191:9192,n3=h3:9191:9192";
     private static final String OTHERS = "n1=h1:9191:9192,n2=h2:9191:9192,n4=h4:9191:9192";
 
+    private static final String RECORDED_CLUSTER = "b8e19e6e-b9e4-3e20-95e8-20afa943816e";
     private static final String RECORDED_MEMBERS =
             "n1=127.0.0.1:11502:11503,n2=127.0.0.1:11505:11506,n3=127.0.0.1:11508:11509";
 
@@ -86,6 +87,24 @@ class DataFolderCheckTest {
                 .hasMessageNotContaining("empty the folder");
     }
 
+    @Test
+    void doesNotAdviseToEmptyTheFolderOfASingleNodeWhoseClusterHasGrown() throws Exception {
+        NodeConfig.Cluster alone =
+                NodeConfigReader.read(List.of("--cluster.node-id=n1"), Map.of()).cluster();
+        DataFolderCheck.of(folder, alone);
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
+                .hasMessageContaining("start it without --cluster.initial-members")
+                .hasMessageContaining("or empty the folder");
+
+        unpackMemberOfTheFirstVersions(); // its stored configuration has three members
+        folder.mark(DataFolder.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
+                .hasMessageContaining("start it without --cluster.initial-members")
+                .hasMessageNotContaining("empty the folder");
+    }
+
     /** Raft's leader never forgets the address of an id. */
     @Test
     void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
@@ -104,7 +123,7 @@ class DataFolderCheckTest {
 
         DataFolder.Identity known = DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS));
 
-        assertThat(known.clusterId()).isEqualTo("b8e19e6e-b9e4-3e20-95e8-20afa943816e");
+        assertThat(known.clusterId()).isEqualTo(RECORDED_CLUSTER);
         assertThat(known.founded()).isTrue();
         assertThat(known.isUsed()).isFalse();
     }
@@ -114,7 +133,7 @@ class DataFolderCheckTest {
     @ValueSource(strings = {"", "/current", "/current/raft-meta"})
     void refusesADataFolderOfTheFirstVersionsWithoutItsVote(String deleted) throws Exception {
         unpackMemberOfTheFirstVersions();
-        WorkingCopy.delete(path.resolve("raft/b8e19e6e-b9e4-3e20-95e8-20afa943816e" + deleted));
+        WorkingCopy.delete(path.resolve("raft/" + RECORDED_CLUSTER + deleted));
 
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS)))
                 .isInstanceOf(IOException.class)
