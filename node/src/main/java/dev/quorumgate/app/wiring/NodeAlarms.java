@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -110,6 +111,11 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                         node.latest(),
                         node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()
                                 .toList());
+            }
+
+            @Override
+            public CompletableFuture<Void> catchUp() {
+                return node.linearizable().thenRun(() -> {}); // drops the view, which would keep old groups in the heap
             }
         };
     }

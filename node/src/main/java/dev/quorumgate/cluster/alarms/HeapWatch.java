@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.common.text.ByteCount;
 import java.io.Closeable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,6 +17,9 @@ import java.util.function.LongSupplier;
  *
  * <p>Reads must not cause the alarm. So they give way before the second collection, and what they still hold does not count. The replicated
  * tables give way next: the watch reports that the heap {@link #isTight}, and gives the leader some seconds to shrink them.
+ *
+ * <p>A node that catches up may hold groups which the cluster has deleted since. Its alarm would refuse pushes on all members. So the second
+ * collection counts only when the node has caught up, or when the heap is about to overflow.
  */
 public final class HeapWatch implements Closeable {
     private static final long CHECK_MILLIS = 250;
@@ -71,13 +75,16 @@ public final class HeapWatch implements Closeable {
         boolean groupsMatter();
     }
 
-    /** The memory that reads use beyond the groups. */
+    /** The reads of this node, which use memory beyond the groups. */
     public interface Reads {
         /** Lets caches grow by at most this number of bytes. */
         void limitGrowth(long room);
 
         /** Frees what it can. After the next collection, the result supplies the number of bytes that reads still held. */
         LongSupplier giveWay();
+
+        /** Completes when this node has applied all entries that are committed now. Fails after a timeout, or without a quorum. */
+        CompletableFuture<Void> catchUp();
     }
 
     private final LongSupplier usedBytes;
@@ -107,6 +114,9 @@ public final class HeapWatch implements Closeable {
 
     /** What reads held at the collection after the previous check. */
     private long heldByReads;
+
+    /** Begins with the first collection. */
+    private CompletableFuture<Void> caughtUp = new CompletableFuture<>();
 
     /**
      * Created by {@link #start}.
@@ -188,13 +198,28 @@ public final class HeapWatch implements Closeable {
         } else if (inVain == COLLECTIONS_IN_VAIN) {
             shrinkTablesOrRaise(used);
         } else if (inVain > 0) {
-            inVain++;
-            collectWithoutReads();
+            collectAgain(used);
         } else {
             hasGrown = contents.storeBytes() > GROWN * sizeAtCollection;
             if (hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
                 inVain++;
+                caughtUp = reads.catchUp();
                 collectAll();
+            }
+        }
+    }
+
+    private void collectAgain(long used) {
+        if (caughtUp.isCompletedExceptionally()) {
+            caughtUp = reads.catchUp();
+        }
+        if (caughtUp.isDone() && !caughtUp.isCompletedExceptionally()) {
+            inVain++;
+            collectWithoutReads();
+        } else if (used >= NEARLY_OVERFLOWING * maxBytes) {
+            collectWithoutReads();
+            if (usedBytes.getAsLong() - heldByReads >= NEARLY_OVERFLOWING * maxBytes) {
+                inVain++;
             }
         }
     }

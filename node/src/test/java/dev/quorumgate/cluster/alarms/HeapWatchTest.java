@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,7 @@ class HeapWatchTest {
     private long storeSize;
     private long cached;
     private long heldByReads;
+    private CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
     private final List<Long> offered = new ArrayList<>();
     private final HeapWatch.Reads reads = new HeapWatch.Reads() {
         @Override
@@ -31,6 +33,11 @@ class HeapWatchTest {
             garbage += cached;
             cached = 0;
             return () -> heldByReads;
+        }
+
+        @Override
+        public CompletableFuture<Void> catchUp() {
+            return caughtUp;
         }
     };
     private boolean tablesCanShrink;
@@ -88,6 +95,46 @@ class HeapWatchTest {
         used = 90;
         check(10);
         assertThat(alarms).isPositive();
+    }
+
+    @Test
+    void groupsThatTheClusterHasDeletedRaiseNoAlarmOnANodeThatCatchesUp() {
+        caughtUp = new CompletableFuture<>();
+        used = 83;
+        check(10);
+        garbage = 10;
+        check(10);
+
+        used = 20;
+        garbage = 63;
+        caughtUp.complete(null);
+        check(10);
+
+        assertThat(alarms).isZero();
+        assertThat(watch.isTight()).isFalse();
+    }
+
+    @Test
+    void isRaisedAsSoonAsANodeWithAFullHeapHasCaughtUp() {
+        caughtUp = CompletableFuture.failedFuture(new IllegalStateException("no leader"));
+        used = 83;
+        check(10);
+        assertThat(isRaised()).isFalse();
+
+        caughtUp = CompletableFuture.completedFuture(null);
+        check(2);
+
+        assertThat(isRaised()).isTrue();
+    }
+
+    @Test
+    void aHeapThatIsAboutToOverflowRaisesTheAlarmOnANodeThatCatchesUp() {
+        caughtUp = new CompletableFuture<>();
+        used = 90;
+
+        check(3);
+
+        assertThat(isRaised()).isTrue();
     }
 
     @Test
