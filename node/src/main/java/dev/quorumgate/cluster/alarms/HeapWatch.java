@@ -200,7 +200,7 @@ public final class HeapWatch implements Closeable {
         } else if (inVain > 0) {
             collectAgain(used);
         } else {
-            hasGrown = contents.storeBytes() > GROWN * sizeAtCollection;
+            hasGrown = storeHasGrown();
             if (hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
                 inVain++;
                 caughtUp = reads.catchUp();
@@ -217,11 +217,25 @@ public final class HeapWatch implements Closeable {
             inVain++;
             collectWithoutReads();
         } else if (used >= NEARLY_OVERFLOWING * maxBytes) {
-            collectWithoutReads();
-            if (usedBytes.getAsLong() - heldByReads >= NEARLY_OVERFLOWING * maxBytes) {
-                inVain++;
-            }
+            collectBeforeOverflow();
         }
+    }
+
+    private void collectBeforeOverflow() {
+        hasGrown |= storeHasGrown();
+        if (!hasGrown && looksSinceCollection < HURRY) {
+            return; // constant collections would keep the node from catching up
+        }
+        collectWithoutReads();
+        if (usedBytes.getAsLong() - heldByReads >= NEARLY_OVERFLOWING * maxBytes) {
+            inVain++;
+        } else {
+            hasGrown = false;
+        }
+    }
+
+    private boolean storeHasGrown() {
+        return contents.storeBytes() > GROWN * sizeAtCollection;
     }
 
     private void shrinkTablesOrRaise(long used) {

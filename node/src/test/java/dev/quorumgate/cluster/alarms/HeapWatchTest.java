@@ -131,8 +131,32 @@ class HeapWatchTest {
     void aHeapThatIsAboutToOverflowRaisesTheAlarmOnANodeThatCatchesUp() {
         caughtUp = new CompletableFuture<>();
         used = 90;
+        storeSize = 70;
 
         check(3);
+
+        assertThat(isRaised()).isTrue();
+    }
+
+    @Test
+    void aNodeThatCatchesUpCollectsOnceASecondUnlessItsStoreGrows() {
+        caughtUp = new CompletableFuture<>();
+        used = 89;
+        heldByReads = 2;
+        storeSize = 70;
+        check(2);
+        collections = 0;
+
+        for (long millis = 0; millis < 10_000; millis += watch.periodMillis()) {
+            check(1);
+        }
+
+        assertThat(collections).isEqualTo(10);
+        assertThat(isRaised()).isFalse();
+
+        used = 92;
+        storeSize = 73;
+        check(2);
 
         assertThat(isRaised()).isTrue();
     }
