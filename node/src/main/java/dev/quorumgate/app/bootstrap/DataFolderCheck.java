@@ -128,8 +128,8 @@ public final class DataFolderCheck {
     private static String adviceToEmpty(DataFolder folder, DataFolder.Identity known) throws IOException {
         boolean isSingleNode = known.beganAlone()
                 && StoredConfiguration.read(folder.path(), known.clusterId())
-                        .filter(members -> members.all().size() > 1)
-                        .isEmpty();
+                        .map(members -> members.all().size() == 1)
+                        .orElse(!known.isUsed());
         return isSingleNode ? ", or empty the folder if you do not need its data" : "";
     }
 

@@ -105,6 +105,18 @@ class DataFolderCheckTest {
                 .hasMessageNotContaining("empty the folder");
     }
 
+    /** The disk with its log may just not be mounted. */
+    @Test
+    void doesNotAdviseToEmptyAUsedFolderWhoseMembersAreUnknown() throws Exception {
+        folder.mark(DataFolder.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "")
+                .founding()
+                .used());
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
+                .hasMessageContaining("start it without --cluster.initial-members")
+                .hasMessageNotContaining("empty the folder");
+    }
+
     /** Raft's leader never forgets the address of an id. */
     @Test
     void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
