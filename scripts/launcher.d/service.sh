@@ -49,6 +49,13 @@ is_bare_check() {
 # The unit of an earlier archive does not name the file.
 reads_flags() { [[ ! -s ${DPKG_ROOT:-}/etc/systemd/system/quorumgate.service ]] || grep -qs @/etc/quorumgate/flags "${DPKG_ROOT:-}/etc/systemd/system/quorumgate.service"; }
 
+# The unit hides some folders, and makes most others read-only. Extends $as_user, so that it sees the files as the running node does.
+# Fails if no node runs, or if this program is in a hidden folder.
+enter_sandbox() {
+  local enter=(nsenter --mount "--target=$(systemctl show --property=MainPID --value quorumgate 2>/dev/null || true)")
+  "${enter[@]}" test -e "$jar" 2>/dev/null && as_user=("${enter[@]}" "${as_user[@]}")
+}
+
 # Takes the variables, the folder and the user of the service. That user can read fewer files than root. Sets $as_user.
 act_as_service() {
   local each name options
@@ -58,7 +65,11 @@ act_as_service() {
     options=
     for each in ${!name:-}; do
       # These options would take the ports and files of the running node.
-      [[ $each =~ ^-(javaagent|agentlib|agentpath|Dcom\.sun\.management|Xlog|XX:StartFlightRecording) ]] || options+=${options:+ }$each
+      if [[ $each =~ ^-(javaagent|agentlib|agentpath|Dcom\.sun\.management|Xlog|XX:StartFlightRecording) ]]; then
+        say "warning: $name: ${each%%=*} is not checked, because it could disturb the running node"
+      else
+        options+=${options:+ }$each
+      fi
     done
     if [[ -n $options ]]; then export "$name=$options"; else unset "$name"; fi
   done
@@ -66,8 +77,12 @@ act_as_service() {
   if ((EUID != 0)); then
     say "checking the settings of the service, as your user; with sudo, the check has the permissions of the service"
   elif id quorumgate >/dev/null 2>&1; then
-    say "checking the settings of the service, as the user quorumgate"
     as_user=(setpriv --reuid=quorumgate --regid=quorumgate --init-groups)
+    if enter_sandbox; then
+      say "checking the settings of the service, as its user and in its sandbox, which hides /tmp and /home"
+    else
+      say "checking the settings of the service, as the user quorumgate"
+    fi
   else
     say "checking the settings of the service"
   fi

@@ -261,8 +261,8 @@ class LauncherTest {
                         "ORIGIN=https://a\\.example\n",
                         "PREFIX=$(touch ran)\n",
                         "STORAGE_PATH=" + parent + "/var/lib/quorumgate\n")
-                .contains("not NAME=VALUE: export QUORUMGATE_PROFILE")
-                .doesNotContain("LOG_LEVEL", "javaagent", "=small");
+                .contains("not NAME=VALUE: export QUORUMGATE_PROFILE", "-javaagent:jmx.jar is not checked")
+                .doesNotContain("LOG_LEVEL", "jmx.jar=9100", "=small");
     }
 
     @Test

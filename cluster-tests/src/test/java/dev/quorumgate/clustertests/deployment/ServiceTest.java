@@ -209,6 +209,7 @@ class ServiceTest {
                 "echo --push.timout=10s | sudo tee -a /etc/quorumgate/flags", "did you mean --push.timeout",
                 "echo QUORUMGATE_PUSH_TIMEOUT=soon | sudo tee -a /etc/default/quorumgate", "got 'soon'",
                 "echo 'QUORUMGATE_JAVA_OPTS=-Xss2m -Xmx1gb' | sudo tee -a /etc/default/quorumgate", "-Xmx1gb",
+                "touch /tmp/web.yml; sudo sed -i s,/etc/quorumgate/web,/tmp/web, /etc/quorumgate/flags", "/tmp/web.yml",
                 "sudo chown root /etc/quorumgate/tls/tls.key", "tls.key"));
         for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
             machines.require("host1", mistake.getKey());
@@ -222,9 +223,9 @@ class ServiceTest {
                 .isEqualTo(pid);
         assertThat(machines.require(
                         "host1",
-                        "echo --backup.path=/nowhere | sudo tee -a /etc/quorumgate/flags; sudo quorumgate serve --check=config"
-                                + " && sudo cp -a etc/quorumgate /etc"))
-                .contains("warning: --backup.path: '/nowhere' is no folder");
+                        "sudo install -d -o quorumgate /srv/backups; echo --backup.path=/srv/backups | sudo tee -a /etc/quorumgate/flags;"
+                                + " sudo quorumgate serve --check=config && sudo cp -a etc/quorumgate /etc"))
+                .contains("warning: --backup.path: '/srv/backups' is no folder");
         machines.require("host1", change);
     }
 
