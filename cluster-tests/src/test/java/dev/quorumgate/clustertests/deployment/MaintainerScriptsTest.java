@@ -58,6 +58,18 @@ class MaintainerScriptsTest {
     }
 
     @Test
+    void warnsIfAnEarlierInstallationHasEnabledTheService() throws Exception {
+        variables.add("QUORUMGATE_START=no");
+        program("systemctl", "exit 3");
+
+        assertThat(run("postinst", "configure", "0.2.0").output()).contains("systemctl disable quorumgate");
+
+        program("deb-systemd-helper", "[ \"$2\" != is-enabled ]");
+
+        assertThat(run("postinst", "configure", "0.2.0").output()).doesNotContain("disable");
+    }
+
+    @Test
     void createsOnlyMissingSettingsAndPurgesThem() throws Exception {
         Path flags = Files.writeString(file("etc/quorumgate/flags"), "--log.level=debug");
         Path key = file("etc/quorumgate/tls/tls.key");
