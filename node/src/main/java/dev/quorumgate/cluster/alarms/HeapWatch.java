@@ -201,7 +201,7 @@ public final class HeapWatch implements Closeable {
             collectAgain(used);
         } else {
             hasGrown = storeHasGrown();
-            if (hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
+            if (isCollectionDue(used)) {
                 inVain++;
                 caughtUp = reads.catchUp();
                 collectAll();
@@ -217,13 +217,13 @@ public final class HeapWatch implements Closeable {
             inVain++;
             collectWithoutReads();
         } else if (used >= NEARLY_OVERFLOWING * maxBytes) {
-            collectBeforeOverflow();
+            collectBeforeOverflow(used);
         }
     }
 
-    private void collectBeforeOverflow() {
+    private void collectBeforeOverflow(long used) {
         hasGrown |= storeHasGrown();
-        if (!hasGrown && looksSinceCollection < HURRY) {
+        if (!isCollectionDue(used)) {
             return; // constant collections would keep the node from catching up
         }
         collectWithoutReads();
@@ -232,6 +232,10 @@ public final class HeapWatch implements Closeable {
         } else {
             hasGrown = false;
         }
+    }
+
+    private boolean isCollectionDue(long used) {
+        return hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY);
     }
 
     private boolean storeHasGrown() {

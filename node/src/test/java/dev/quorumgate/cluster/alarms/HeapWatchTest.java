@@ -139,6 +139,18 @@ class HeapWatchTest {
     }
 
     @Test
+    void theAlarmOfANodeThatCatchesUpWaitsASecondIfItsStoreHasNotGrown() {
+        caughtUp = new CompletableFuture<>();
+        used = 90;
+
+        check(5);
+        assertThat(isRaised()).isFalse();
+        check(1);
+
+        assertThat(isRaised()).isTrue();
+    }
+
+    @Test
     void aNodeThatCatchesUpCollectsOnceASecondUnlessItsStoreGrows() {
         caughtUp = new CompletableFuture<>();
         used = 89;
