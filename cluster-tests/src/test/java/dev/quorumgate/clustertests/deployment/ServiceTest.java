@@ -221,11 +221,14 @@ class ServiceTest {
         }
         assertThat(machines.require("host1", "systemctl show -p MainPID quorumgate"))
                 .isEqualTo(pid);
-        assertThat(machines.require(
-                        "host1",
-                        "sudo install -d -o quorumgate /srv/backups; echo --backup.path=/srv/backups | sudo tee -a /etc/quorumgate/flags;"
-                                + " sudo quorumgate serve --check=config && sudo cp -a etc/quorumgate /etc"))
-                .contains("warning: --backup.path: '/srv/backups' is no folder");
+        machines.require("host1", "sudo install -d -o quorumgate /srv/read-only-in-the-sandbox");
+        for (String folder : List.of("/nowhere", "/srv/read-only-in-the-sandbox")) {
+            assertThat(machines.require(
+                            "host1",
+                            "echo --backup.path=" + folder + " | sudo tee -a /etc/quorumgate/flags;"
+                                    + " sudo quorumgate serve --check=config && sudo cp -a etc/quorumgate /etc"))
+                    .contains("warning: --backup.path: '" + folder + "' is no folder");
+        }
         machines.require("host1", change);
     }
 
