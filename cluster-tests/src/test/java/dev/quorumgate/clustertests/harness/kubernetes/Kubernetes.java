@@ -101,10 +101,10 @@ public final class Kubernetes {
         return Guide.read(Build.root().resolve("docs/kubernetes.md")).commands(section);
     }
 
-    /** Runs all commands of such a section. */
+    /** Runs all commands of such a section, and notes their output, which the guide quotes. */
     public void follow(String section) throws IOException, InterruptedException {
         for (String line : commands(section)) {
-            run(line);
+            run.note(run(line));
         }
     }
 
