@@ -284,6 +284,15 @@ class LauncherTest {
         }
     }
 
+    @Test
+    void anOptionOfAnotherCommandIsNoCheckOfTheSettings() throws Exception {
+        List<String> service = service("QUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
+
+        assertThat(run(service, home, "job", "retire", "backup", "--check", "{job=\"backup\"}"))
+                .contains("QUORUMGATE_CLUSTER_TLS_DIR=/tls", "QUORUMGATE_SERVICE_FLAGS=")
+                .doesNotContain("checking", "keeping the data");
+    }
+
     /** Writes the settings of a service, and returns the variables with which the launcher finds them. */
     private List<String> service(String variables) throws IOException {
         Files.createFile(
