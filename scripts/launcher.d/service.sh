@@ -46,8 +46,16 @@ is_bare_check() {
   done
 }
 
-# The unit of an earlier archive does not name the file.
-reads_flags() { [[ ! -s ${DPKG_ROOT:-}/etc/systemd/system/quorumgate.service ]] || grep -qs @/etc/quorumgate/flags "${DPKG_ROOT:-}/etc/systemd/system/quorumgate.service"; }
+# The unit of an earlier release does not name the file.
+reads_flags() {
+  local unit
+  for unit in "${DPKG_ROOT:-}"/{etc,usr/lib}/systemd/system/quorumgate.service; do
+    [[ -s $unit ]] || continue
+    grep -qs @/etc/quorumgate/flags "$unit"
+    return
+  done
+  [[ -e $service_flags ]]
+}
 
 # The unit hides some folders, and makes most others read-only. Extends $as_user, so that it sees the files as the running node does.
 # Fails if no node runs, or if this program is in a hidden folder.

@@ -266,6 +266,24 @@ class LauncherTest {
     }
 
     @Test
+    void aCheckAsksForTheFileOfFlagsOnlyIfTheServiceNeedsIt() throws Exception {
+        List<String> service = service("");
+        Files.delete(parent.resolve("etc/quorumgate/flags"));
+        assertThat(run(service, parent, "--check")).as("without a unit").doesNotContain("/flags");
+
+        installUnit("usr/lib", "serve @/etc/quorumgate/flags");
+        assertThat(run(service, parent, "--check")).contains("/flags");
+
+        installUnit("etc", "serve");
+        assertThat(run(service, parent, "--check")).as("with an earlier unit").doesNotContain("/flags");
+    }
+
+    private void installUnit(String prefix, String arguments) throws IOException {
+        Path units = Files.createDirectories(parent.resolve(prefix).resolve("systemd/system"));
+        Files.writeString(units.resolve("quorumgate.service"), "ExecStart=quorumgate " + arguments + "\n");
+    }
+
+    @Test
     void aCommandGetsOnlyTheAddressesOfTheServiceAndAnotherNodeGetsNothing() throws Exception {
         List<String> service = service("QUORUMGATE_JAVA_OPTS=-Xmx9g\nQUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
 
