@@ -104,6 +104,8 @@ class RecipesTest {
             recipes.add(new Recipe("the script", List.of(shell, "-e"), block("jobs.md", "sh")));
             recipes.add(new Recipe("the ping with a schedule", List.of(shell), block("schedules.md", "sh")));
             recipes.add(new Recipe("the CronJob", List.of(shell), scriptOfTheCronJob()));
+            recipes.add(new Recipe("the line of the README", List.of(shell), lineWithAJob("../README.md")));
+            recipes.add(new Recipe("the line of the API", List.of(shell), lineWithAJob("http-api.md")));
         }
         return recipes;
     }
@@ -126,6 +128,13 @@ class RecipesTest {
         for (int code : List.of(0, FAILURE)) {
             recipe.run("127.0.0.1:" + FreePorts.take(), code, folder);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("recipes")
+    void aGoodRunSucceedsInAShellThatStopsAtErrors(Recipe recipe, @TempDir Path folder) throws Exception {
+        new Recipe(recipe.name(), recipe.shell(), "set -e\n" + recipe.script())
+                .run("127.0.0.1:" + FreePorts.take(), 0, folder);
     }
 
     /** The scripts run side by side, because each waits for its time limits. */
@@ -264,6 +273,14 @@ class RecipesTest {
         }
         JsonObject container = part.getAsJsonArray("containers").get(0).getAsJsonObject();
         return container.getAsJsonArray("command").get(2).getAsString();
+    }
+
+    private static String lineWithAJob(String page) throws IOException {
+        return page(page)
+                .lines()
+                .filter(line -> line.startsWith("    backup.sh"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns the first block of a page in this language. */
