@@ -49,6 +49,20 @@ class DocumentsTest {
         assertThat(brokenLinks(documents)).isEmpty();
     }
 
+    /** The machines of the tests need no password, so they would not notice. */
+    @Test
+    void sudoOnAnotherMachineHasATerminalToAskForThePassword() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Path document : documents()) {
+            lines.addAll(Files.readAllLines(document));
+        }
+
+        assertThat(lines)
+                .filteredOn(line -> line.matches(" {4}.*\\bssh .*sudo .*"))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("ssh -t "));
+    }
+
     @Test
     void theManualDoesNotLinkToPagesThatPackagesLeaveOut() throws IOException {
         Path docs = Build.root().resolve("docs");
