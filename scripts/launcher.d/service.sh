@@ -67,7 +67,8 @@ enter_sandbox() {
 # Takes the variables, the folder and the user of the service. That user can read fewer files than root. Sets $as_user.
 act_as_service() {
   local each name options
-  export QUORUMGATE_STORAGE_PATH=${DPKG_ROOT:-}/var/lib/quorumgate
+  export STATE_DIRECTORY=${DPKG_ROOT:-}/var/lib/quorumgate
+  export QUORUMGATE_STORAGE_PATH=$STATE_DIRECTORY
   read_service_variables '^(QUORUMGATE_.*|JAVA_HOME|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS)$' report
   for name in QUORUMGATE_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS; do
     options=

@@ -59,14 +59,28 @@ final class Preflight {
     }
 
     /** Settings that do not stop a start, but are probably not meant. */
-    static List<String> warnings(NodeConfig config) {
+    static List<String> warnings(NodeConfig config, Scope scope) {
         List<String> warnings = new ArrayList<>(HeapFlags.withOtherWarnings(config));
         config.backups()
                 .map(NodeConfig.Backups::folder)
                 .filter(folder -> !Files.isDirectory(folder) || !Files.isWritable(folder))
                 .ifPresent(folder -> warnings.add("--backup.path: '" + folder
                         + "' is no folder that this user may write to, so backups will fail"));
+        if (scope == Scope.CONFIG && !isProvidedBySystemd(config.storage())) {
+            try {
+                DataFolder.requireWritable(config.storage());
+            } catch (IOException e) {
+                // This is no error, because such a check may run as another user, or on another machine.
+                warnings.add(String.valueOf(e.getMessage()));
+            }
+        }
         return warnings;
+    }
+
+    /** The service creates this folder at each start, and becomes its owner. */
+    private static boolean isProvidedBySystemd(Path folder) {
+        String provided = System.getenv("STATE_DIRECTORY");
+        return provided != null && folder.startsWith(provided);
     }
 
     private void checkFiles() {

@@ -68,7 +68,8 @@ final class ServeCommand {
             Logging.configure(config.log());
             List<String> problems = Preflight.problems(config, check.get());
             Logging.end();
-            Preflight.warnings(config).forEach(warning -> System.err.println("quorumgate serve: warning: " + warning));
+            Preflight.warnings(config, check.get())
+                    .forEach(warning -> System.err.println("quorumgate serve: warning: " + warning));
             problems.forEach(problem -> System.err.println("quorumgate serve: " + problem));
             System.exit((problems.isEmpty() ? NodeExitCode.STOPPED : NodeExitCode.CANNOT_START).number());
         }

@@ -221,14 +221,22 @@ class ServiceTest {
         }
         assertThat(machines.require("host1", "systemctl show -p MainPID quorumgate"))
                 .isEqualTo(pid);
-        machines.require("host1", "sudo install -d -o quorumgate /srv/read-only-in-the-sandbox");
-        for (String folder : List.of("/nowhere", "/srv/read-only-in-the-sandbox")) {
+        machines.require("host1", "sudo install -d -o quorumgate /srv/own");
+        Map<String, String> warnings = new TreeMap<>(Map.of(
+                "--backup.path=/nowhere", "warning: --backup.path: '/nowhere' is no folder",
+                "--backup.path=/srv/own", "warning: --backup.path: '/srv/own' is no folder",
+                "--storage.path=/srv/own", "add the folder to ReadWritePaths="));
+        for (Map.Entry<String, String> warning : warnings.entrySet()) {
             assertThat(machines.require(
                             "host1",
-                            "echo --backup.path=" + folder + " | sudo tee -a /etc/quorumgate/flags;"
+                            "echo " + warning.getKey() + " | sudo tee -a /etc/quorumgate/flags;"
                                     + " sudo quorumgate serve --check=config && sudo cp -a etc/quorumgate /etc"))
-                    .contains("warning: --backup.path: '" + folder + "' is no folder");
+                    .contains(warning.getValue());
         }
+        assertThat(machines.require(OPERATOR, "sudo quorumgate serve --check=config"))
+                .as("before systemd has created the data folder")
+                .contains("as the user quorumgate")
+                .doesNotContain("warning");
         machines.require("host1", change);
     }
 

@@ -230,6 +230,21 @@ class WrongStartTest {
     }
 
     @Test
+    void theCheckOfTheConfigurationOnlyWarnsOfAnUnwritableDataFolder(TestRun run) throws Exception {
+        Path folder = run.folder("locked");
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("r-xr-xr-x"));
+        NodeProcess check = run.nodeWithoutPower("check", flags(NodeAddress.onLoopback(), folder, "--check=config"));
+
+        check.start();
+
+        assertThat(check.awaitExit()).isZero();
+        assertThat(check.log().lines())
+                .singleElement()
+                .asString()
+                .contains("warning: data folder '" + folder + "' is not writable");
+    }
+
+    @Test
     void reportsDifferentMemberLists(TestRun run) throws Exception {
         NodeAddress one = NodeAddress.onLoopback();
         NodeAddress two = NodeAddress.onLoopback();

@@ -10,6 +10,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
@@ -24,7 +25,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The data folder of a node. It is locked while it is open, and marked with the identity of the node. Other classes own
@@ -93,22 +93,30 @@ public final class DataFolder implements Closeable {
             existing = existing.getParent();
         }
         if (!Files.isDirectory(existing)) {
-            throw notAFolder(path, null);
+            throw unusable(path, new NotDirectoryException(existing.toString()));
         }
-        if (!Files.isWritable(existing)) {
-            throw notWritable(path, null);
+        try {
+            existing.getFileSystem().provider().checkAccess(existing, AccessMode.WRITE);
+        } catch (IOException e) {
+            throw unusable(path, e);
         }
         return existing;
     }
 
-    private static IOException notAFolder(Path path, @Nullable IOException cause) {
-        return new IOException("data folder '" + path + "' is not a folder; choose another --storage.path", cause);
-    }
-
-    private static IOException notWritable(Path path, @Nullable IOException cause) {
+    private static IOException unusable(Path path, IOException cause) {
+        if (cause instanceof FileAlreadyExistsException || cause instanceof NotDirectoryException) {
+            return new IOException("data folder '" + path + "' is not a folder; choose another --storage.path", cause);
+        }
+        if (cause instanceof AccessDeniedException) {
+            return new IOException(
+                    "data folder '" + path + "' is not writable for user '" + System.getProperty("user.name")
+                            + "'; change its owner, or choose another --storage.path",
+                    cause);
+        }
+        String reason = FileFailure.describe(cause);
         return new IOException(
-                "data folder '" + path + "' is not writable for user '" + System.getProperty("user.name")
-                        + "'; change its owner, or choose another --storage.path",
+                "cannot use data folder '" + path + "': " + reason + "; choose another --storage.path"
+                        + (reason.contains("Read-only") ? ", or under systemd add the folder to ReadWritePaths=" : ""),
                 cause);
     }
 
@@ -269,15 +277,8 @@ public final class DataFolder implements Closeable {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE);
-        } catch (AccessDeniedException e) {
-            throw notWritable(path, e);
-        } catch (FileAlreadyExistsException | NotDirectoryException e) {
-            throw notAFolder(path, e);
         } catch (IOException e) {
-            throw new IOException(
-                    "cannot use data folder '" + path + "': " + FileFailure.describe(e)
-                            + "; choose another --storage.path",
-                    e);
+            throw unusable(path, e);
         }
     }
 
