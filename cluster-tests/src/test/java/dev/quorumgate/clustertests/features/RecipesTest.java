@@ -28,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -223,11 +224,7 @@ class RecipesTest {
         "$CI_JOB_STATUS, canceled, 1"
     })
     void aPipelineReportsItsStatus(String variable, String status, int reported) throws Exception {
-        String line = page("jobs.md")
-                .lines()
-                .filter(each -> each.contains(variable))
-                .findFirst()
-                .orElseThrow();
+        String line = firstLine("jobs.md", each -> each.contains(variable));
         String step = line.substring(line.indexOf("curl")).replace(variable, status);
         retire("nightly");
 
@@ -277,11 +274,11 @@ class RecipesTest {
     }
 
     private static String lineWithAJob(String page) throws IOException {
-        return page(page)
-                .lines()
-                .filter(line -> line.startsWith("    backup.sh"))
-                .findFirst()
-                .orElseThrow();
+        return firstLine(page, line -> line.startsWith("    backup.sh"));
+    }
+
+    private static String firstLine(String page, Predicate<String> condition) throws IOException {
+        return page(page).lines().filter(condition).findFirst().orElseThrow();
     }
 
     /** Returns the first block of a page in this language. */
