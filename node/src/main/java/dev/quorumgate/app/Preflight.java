@@ -58,7 +58,7 @@ final class Preflight {
         return preflight.problems;
     }
 
-    /** Settings that do not stop a start, but are probably not meant. */
+    /** Settings that do not fail the check, but are probably not meant. */
     static List<String> warnings(NodeConfig config, Scope scope) {
         List<String> warnings = new ArrayList<>(HeapFlags.withOtherWarnings(config));
         config.backups()
