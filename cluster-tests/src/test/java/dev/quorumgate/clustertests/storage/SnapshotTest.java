@@ -80,7 +80,6 @@ class SnapshotTest {
     }
 
     /** A power failure must not find the old snapshots and the log deleted, and the new snapshot only in the page cache. */
-    @Tag("long")
     @Test
     void aReceivedSnapshotIsOnDiskBeforeItReplacesTheOthers(TestRun run) throws Exception {
         assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");

@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.cluster.model.Configuration;
-import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
@@ -364,23 +361,10 @@ class RaftNodeTest {
     }
 
     private RaftNode started(long snapshotEntries, long snapshotLogBytes) throws IOException {
-        int port = FreePorts.take();
-        Member self = new Member("n1", "127.0.0.1", port, 1);
-        RaftSettings settings = new RaftSettings(
-                self,
-                Optional.of(new Members(List.of(self))),
-                RaftSettings.JoinState.MEMBER,
-                false,
-                "127.0.0.1",
-                port,
-                Optional.empty(),
-                storage,
-                1 << 20,
-                Duration.ofSeconds(15),
-                Duration.ofSeconds(15),
-                Duration.ofMillis(500),
-                snapshotEntries,
-                snapshotLogBytes);
+        RaftSettings settings = new TestSettings(TestSettings.member("n1"), storage)
+                .snapshotEntries(snapshotEntries)
+                .snapshotLogBytes(snapshotLogBytes)
+                .build();
         Clock clock = new Clock() {
             @Override
             public Instant instant() {

@@ -2,9 +2,6 @@ package dev.quorumgate.cluster.raft;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.FreePorts;
-import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
@@ -23,9 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,23 +46,9 @@ public final class TestNode implements Closeable {
 
     static TestNode start(Path storage, UUID clusterId, long snapshotEntries, WriteAdmission admission)
             throws IOException {
-        int port = FreePorts.take();
-        Member self = new Member("n1", "127.0.0.1", port, 1);
-        RaftSettings settings = new RaftSettings(
-                self,
-                Optional.of(new Members(List.of(self))),
-                RaftSettings.JoinState.MEMBER,
-                false,
-                "127.0.0.1",
-                port,
-                Optional.empty(),
-                storage,
-                1 << 20,
-                Duration.ofSeconds(15),
-                Duration.ofSeconds(15),
-                Duration.ofMillis(500),
-                snapshotEntries,
-                64 << 20);
+        RaftSettings settings = new TestSettings(TestSettings.member("n1"), storage)
+                .snapshotEntries(snapshotEntries)
+                .build();
         RaftNode node = new RaftNode(
                 settings,
                 new NoPeers(),

@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.raft.AnyWrite;
 import dev.quorumgate.cluster.raft.Neighbours;
 import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.cluster.raft.TestSettings;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.apply.CommandExecutor;
@@ -28,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -137,21 +137,8 @@ class SnapshotSeedTest {
     }
 
     private void start(Member self, Members members) throws IOException {
-        RaftSettings settings = new RaftSettings(
-                self,
-                Optional.of(members),
-                RaftSettings.JoinState.MEMBER,
-                false,
-                "127.0.0.1",
-                self.raftPort(),
-                Optional.empty(),
-                storage(self),
-                1 << 20,
-                Duration.ofSeconds(15),
-                Duration.ofSeconds(15),
-                Duration.ofMillis(500),
-                20_000,
-                64 << 20);
+        RaftSettings settings =
+                new TestSettings(self, storage(self)).founders(members).build();
         RaftNode node = new RaftNode(
                 settings,
                 new Neighbours(nodes),

@@ -3,15 +3,12 @@ package dev.quorumgate.cluster.raft.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.NoPeers;
+import dev.quorumgate.cluster.raft.TestSettings;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.storage.folder.NodeId;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -30,20 +27,8 @@ class RemovalWatchTest {
     }
 
     private static RaftSettings settings() {
-        return new RaftSettings(
-                new Member(NodeId.of("n3"), "h3:1", "h3:2"),
-                Optional.empty(),
-                RaftSettings.JoinState.MEMBER,
-                false,
-                "h3",
-                1,
-                Optional.empty(),
-                Path.of("nowhere"),
-                1 << 20,
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(1),
-                1,
-                1);
+        return new TestSettings(TestSettings.member("n3"), Path.of("nowhere"))
+                .joins(RaftSettings.JoinState.MEMBER)
+                .build();
     }
 }

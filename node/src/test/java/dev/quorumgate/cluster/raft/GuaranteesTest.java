@@ -1,0 +1,92 @@
+package dev.quorumgate.cluster.raft;
+
+import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
+import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Groups;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: the README's three guarantees hold. {@code IsolationTest} covers a member that is degraded instead of down. */
+@Tag("slow")
+class GuaranteesTest {
+    @AutoClose
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void startCluster(@TempDir Path directory) throws Exception {
+        cluster = LocalCluster.of(directory, 3);
+    }
+
+    @Test
+    @SuppressWarnings("try") // the log hangs for the duration of the block
+    void aPushIsAcknowledgedOnlyWhenAQuorumHasItOnDisk() throws Exception {
+        Member leader = cluster.leader();
+        List<Member> followers = cluster.followers();
+        CompletableFuture<Outcome> push;
+        try (HungLog hung = new HungLog(cluster, followers.get(0))) {
+            await().atMost(TIMEOUT)
+                    .until(() -> cluster.node(followers.get(0)).leader().isPresent());
+            cluster.stop(followers.get(1));
+
+            push = cluster.pushTo(leader);
+
+            await().atMost(TIMEOUT)
+                    .until(() -> cluster.node(followers.get(0))
+                            .progress()
+                            .orElseThrow()
+                            .written()
+                            .hasWork());
+            await().during(Duration.ofSeconds(1)).until(() -> !push.isDone());
+        }
+        assertThat(resultOf(push)).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
+    void aReadOfAnyMemberShowsEveryAcknowledgedPush() throws Exception {
+        for (Member writer : cluster.founders().all()) {
+            for (Member reader : cluster.founders().all()) {
+                assertThat(resultOf(cluster.pushTo(writer))).isEqualTo(Outcome.ACCEPTED);
+                assertThat(cluster.readOf(reader)).isEqualTo(cluster.pushes());
+            }
+        }
+    }
+
+    /** The leader cannot know whether the others are down or have elected another leader. Ratis alone would serve the second read. */
+    @Test
+    void aLeaderWithoutAQuorumServesNoRead() throws Exception {
+        Member leader = cluster.leader();
+        List<Member> followers = cluster.followers();
+        cluster.stop(followers.get(0));
+        assertThat(cluster.readOf(leader)).isEqualTo(cluster.pushes());
+
+        cluster.stop(followers.get(1));
+
+        CompletableFuture<Groups> read = cluster.node(leader).linearizable();
+        await().during(Duration.ofSeconds(1)).until(() -> !read.isDone() || read.isCompletedExceptionally());
+    }
+
+    @Test
+    void aFailoverKeepsAPushThatOnlyOneSurvivorHas() throws Exception {
+        Member lagging = cluster.follower();
+        cluster.stop(lagging);
+        cluster.push();
+
+        cluster.stop(cluster.leader());
+        cluster.start(lagging);
+
+        cluster.push();
+        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+    }
+}

@@ -1,0 +1,251 @@
+package dev.quorumgate.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.proto.peer.JoinReply;
+import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * A cluster of real {@link RaftNode}s in this JVM. Ratis uses loopback ports, and all other requests between members are method
+ * calls. Ratis's hooks are static and identify a node by its id, so a JVM can run only one such cluster at a time.
+ */
+public final class LocalCluster implements AutoCloseable {
+    public static final UUID ID = UUID.randomUUID();
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Long enough for a leader to keep its term on a busy machine. */
+    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Path directory;
+    private final Members founders;
+    private final Map<String, RaftNode> nodes = new ConcurrentHashMap<>();
+    private final Map<NodeId, List<String>> faults = new ConcurrentHashMap<>();
+    private volatile boolean dropsRemovalNotices;
+    private int newcomers;
+    private int pushes;
+
+    /** Creates the members n1, n2 and so on, without starting them. */
+    public LocalCluster(Path directory, int size) {
+        this.directory = directory;
+        this.founders = new Members(IntStream.rangeClosed(1, size)
+                .mapToObj(i -> TestSettings.member("n" + i))
+                .toList());
+    }
+
+    /** Starts a cluster, and waits until all members have applied a first push. */
+    public static LocalCluster of(Path directory, int size) throws Exception {
+        LocalCluster cluster = new LocalCluster(directory, size);
+        try {
+            cluster.startAll();
+            cluster.push();
+            for (Member member : cluster.founders.all()) {
+                cluster.awaitAllPushes(member);
+            }
+            return cluster;
+        } catch (Exception | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    public Members founders() {
+        return founders;
+    }
+
+    public Path storage(Member member) {
+        return directory.resolve(member.id().toString());
+    }
+
+    public void startAll() throws IOException {
+        for (Member member : founders.all()) {
+            start(member);
+        }
+    }
+
+    /** Starts or restarts a member with its own data directory. */
+    public RaftNode start(Member member) throws IOException {
+        TestSettings settings = new TestSettings(member, storage(member));
+        return start(
+                founders.all().contains(member)
+                        ? settings.founders(founders)
+                        : settings.joins(RaftSettings.JoinState.MEMBER));
+    }
+
+    public RaftNode start(TestSettings builder) throws IOException {
+        RaftSettings settings = builder.electionTimeout(ELECTION_TIMEOUT).build();
+        RaftNode node = new RaftNode(
+                settings,
+                new Link(),
+                Clock.systemUTC(),
+                (fault, detail) -> faultsOf(settings.self()).add(fault + " " + detail),
+                new AnyWrite(),
+                unloaded -> {},
+                () -> "starting");
+        nodes.put(node.id().toString(), node);
+        node.start(ID);
+        return node;
+    }
+
+    public void stop(Member member) throws IOException {
+        Objects.requireNonNull(nodes.remove(member.id().toString())).close();
+    }
+
+    public RaftNode node(Member member) {
+        return Objects.requireNonNull(nodes.get(member.id().toString()));
+    }
+
+    /** Starts an empty node that waits to be added. */
+    public Member newcomer(String name) throws Exception {
+        Member member = TestSettings.member("%s~%08d".formatted(name, ++newcomers));
+        start(new TestSettings(member, storage(member)).joins(RaftSettings.JoinState.JOINING));
+        assertThat(announce(member, Optional.empty()).hasWaiting()).isTrue();
+        assertThat(node(leader()).waiting()).extracting(WaitingNode::node).contains(member);
+        return member;
+    }
+
+    /** Sends a node's join request to the leader. */
+    public JoinReply announce(Member member, Optional<NodeId> formerly) throws Exception {
+        return resultOf(node(leader())
+                .join(JoinRequest.newBuilder()
+                        .setClusterId(ID.toString())
+                        .setNode(member.toMessage())
+                        .setFormerly(formerly.map(NodeId::toString).orElse(""))
+                        .setLogFormatMax(LogFormat.NEWEST)
+                        .setReady(true)
+                        .build()));
+    }
+
+    /** Changes the membership, and returns the log index of the change. */
+    public long change(Configuration to) throws Exception {
+        return resultOf(node(leader()).change(members(), to, "test", progress -> {}));
+    }
+
+    public Configuration members() {
+        return node(leader()).configuration();
+    }
+
+    /** Waits for a leader that a quorum confirms, and that has not stepped aside. */
+    public Member leader() {
+        return await("a leader")
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> nodes.values().stream()
+                                .filter(node -> !node.participation().isAside()
+                                        && node.confirmsLeadership().join())
+                                .findFirst()
+                                .flatMap(RaftNode::leader),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    public List<Member> followers() {
+        Member leader = leader();
+        return node(leader).configuration().without(leader).voters();
+    }
+
+    public Member follower() {
+        return followers().get(0);
+    }
+
+    public RaftStatus statusOf(Member member) {
+        return node(member).status().orElseThrow();
+    }
+
+    /** Pushes a new group to the leader, and waits for the acknowledgement. */
+    public void push() throws Exception {
+        assertThat(resultOf(pushTo(leader()))).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    public CompletableFuture<Outcome> pushTo(Member member) {
+        return node(member).commandLog().append(TestPushes.put(TestPushes.key("job" + pushes++)));
+    }
+
+    /** The number of groups pushed so far. */
+    public int pushes() {
+        return pushes;
+    }
+
+    /** The number of groups that a linearizable read of a member returns. */
+    public int readOf(Member member) throws Exception {
+        return resultOf(node(member).linearizable()).byKey().size();
+    }
+
+    public void awaitAllPushes(Member member) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node(member).latest().byKey().size())
+                        .as("groups of %s", member)
+                        .isEqualTo(pushes));
+    }
+
+    public void stepAside(Member member) {
+        node(member)
+                .setParticipation(new Participation(
+                        Optional.of(Participation.Impairment.forwardingPushes("test")), true, Set.of(), Duration.ZERO));
+    }
+
+    public void comeBack(Member member) {
+        node(member).setParticipation(Participation.FULL);
+    }
+
+    public void dropRemovalNotices() {
+        dropsRemovalNotices = true;
+    }
+
+    /** The faults for which a member's process would have exited. */
+    public List<String> faultsOf(Member member) {
+        return faults.computeIfAbsent(member.id(), id -> new CopyOnWriteArrayList<>());
+    }
+
+    public static <T> T resultOf(CompletableFuture<T> future) throws Exception {
+        return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (RaftNode node : nodes.values()) {
+            node.close();
+        }
+    }
+
+    private final class Link extends Neighbours {
+        Link() {
+            super(nodes);
+        }
+
+        @Override
+        public CompletableFuture<Void> notifyRemoved(
+                Member removed, long configurationIndex, String by, Duration timeout) {
+            return dropsRemovalNotices
+                    ? CompletableFuture.failedFuture(new IOException("dropped"))
+                    : super.notifyRemoved(removed, configurationIndex, by, timeout);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorumgate.cluster.raft;
+
+import dev.quorumgate.FreePorts;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.storage.folder.NodeId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Builds {@link RaftSettings}. By default, the node is the only member of a new cluster. */
+public final class TestSettings {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Member self;
+    private final Path storage;
+    private Optional<Members> founders;
+    private RaftSettings.JoinState joinState = RaftSettings.JoinState.MEMBER;
+    private Duration electionTimeout = Duration.ofMillis(500);
+    private long snapshotEntries = 20_000;
+    private long snapshotLogBytes = 64 << 20;
+
+    public TestSettings(Member self, Path storage) {
+        this.self = self;
+        this.storage = storage;
+        this.founders = Optional.of(new Members(List.of(self)));
+    }
+
+    /** Returns a member with free loopback ports. */
+    public static Member member(String id) {
+        return new Member(NodeId.of(id), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:" + FreePorts.take());
+    }
+
+    public TestSettings founders(Members members) {
+        founders = Optional.of(members);
+        return this;
+    }
+
+    /** For a node that is not among the initial members. */
+    public TestSettings joins(RaftSettings.JoinState state) {
+        founders = Optional.empty();
+        joinState = state;
+        return this;
+    }
+
+    public TestSettings electionTimeout(Duration timeout) {
+        electionTimeout = timeout;
+        return this;
+    }
+
+    public TestSettings snapshotEntries(long entries) {
+        snapshotEntries = entries;
+        return this;
+    }
+
+    public TestSettings snapshotLogBytes(long bytes) {
+        snapshotLogBytes = bytes;
+        return this;
+    }
+
+    public RaftSettings build() {
+        return new RaftSettings(
+                self,
+                founders,
+                joinState,
+                false,
+                self.host(),
+                self.raftPort(),
+                Optional.empty(),
+                storage,
+                1 << 20,
+                REQUEST_TIMEOUT,
+                REQUEST_TIMEOUT,
+                electionTimeout,
+                snapshotEntries,
+                snapshotLogBytes);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorumgate.cluster.raft.snapshot;
+
+import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
+import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.LocalCluster;
+import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: a snapshot replaces the log that has been deleted, and no member runs with a gap between the two. */
+@Tag("slow")
+class SnapshotCatchUpTest {
+    @AutoClose
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void startCluster(@TempDir Path directory) throws Exception {
+        cluster = LocalCluster.of(directory, 3);
+    }
+
+    @Test
+    void aFollowerBehindTheLogCatchesUpFromASnapshot() throws Exception {
+        Member lagging = cluster.follower();
+        cluster.stop(lagging);
+        long snapshotIndex =
+                pushAndDeleteTheLog(cluster.members().without(lagging).all());
+
+        cluster.start(lagging);
+
+        cluster.awaitAllPushes(lagging);
+        assertThat(cluster.statusOf(lagging).snapshotIndex()).isGreaterThanOrEqualTo(snapshotIndex);
+        cluster.stop(cluster.leader());
+        cluster.push(); // the quorum needs the member that has caught up
+        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+    }
+
+    @Test
+    void aMemberWhoseLogBeginsAfterItsSnapshotDoesNotStart() throws Exception {
+        Member member = cluster.follower();
+        pushAndDeleteTheLog(List.of(member));
+        cluster.stop(member);
+
+        WorkingCopy.delete(DataLayout.snapshots(DataLayout.group(cluster.storage(member), LocalCluster.ID.toString())));
+
+        assertThatThrownBy(() -> cluster.start(member))
+                .hasMessageContainingAll("begins at index", "the newest snapshot ends at -1");
+    }
+
+    /** Returns an index that the snapshots of these members include. */
+    private long pushAndDeleteTheLog(List<Member> members) throws Exception {
+        cluster.push();
+        // Ratis deletes only closed segments, and a new term closes one.
+        resultOf(cluster.node(cluster.leader()).stepDown(TIMEOUT));
+        cluster.push();
+        long index = Long.MAX_VALUE;
+        for (Member member : members) {
+            cluster.awaitAllPushes(member);
+            index = Math.min(index, resultOf(cluster.node(member).shortenLog(TIMEOUT)));
+        }
+        return index;
+    }
+}
