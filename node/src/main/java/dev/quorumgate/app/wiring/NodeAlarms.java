@@ -163,18 +163,19 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
         leaders = Optional.of(leaderWatch);
         readiness.askAboutHealth(leaderWatch::unhealthyBecause);
-        round = Optional.of(watches.opened(
-                "leader's round",
-                new LeaderRound(
-                                self,
-                                new RaftClusterPeers(node, peers, readiness, contacts, reports),
-                                leaderless,
-                                watch,
-                                leaderWatch,
-                                board,
-                                admission,
-                                clock)
-                        .start()));
+        OwnerThread thread = watches.opened("leader's round", new OwnerThread("leader-round"));
+        round = Optional.of(new LeaderRound(
+                self,
+                new RaftClusterPeers(node, peers, readiness, contacts, reports),
+                leaderless,
+                watch::latest,
+                leaderWatch,
+                board,
+                admission,
+                clock,
+                System::nanoTime,
+                thread::run));
+        thread.every(1000, this::askMembers);
     }
 
     /**

@@ -3,12 +3,13 @@ package dev.quorumgate.cluster.alarms;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,16 +33,19 @@ final class DrainedLeaderTransfer {
 
     private final ClusterPeers peers;
     private final Leaderless leaderless;
-    private final OwnerThread thread;
+    private final LongSupplier nanos;
+    private final Executor thread;
     private boolean isUnderWay;
     private int failures;
-    private long nextNanos = System.nanoTime();
-    private long leadsSinceNanos = System.nanoTime();
+    private long nextNanos;
+    private long leadsSinceNanos;
 
     /**
      * @param leaderless members that have asked this node because they have no leader
      */
-    DrainedLeaderTransfer(ClusterPeers peers, Leaderless leaderless, OwnerThread thread) {
+    DrainedLeaderTransfer(ClusterPeers peers, Leaderless leaderless, LongSupplier nanos, Executor thread) {
+        this.nanos = nanos;
+        this.nextNanos = nanos.getAsLong();
         this.peers = peers;
         this.leaderless = leaderless;
         this.thread = thread;
@@ -53,7 +57,7 @@ final class DrainedLeaderTransfer {
      * @param voters current reports of the other voters
      */
     void check(Collection<NodeReport> voters) {
-        if (isUnderWay || nextNanos - System.nanoTime() > 0) {
+        if (isUnderWay || nextNanos - nanos.getAsLong() > 0) {
             return;
         }
         Set<NodeId> answering = voters.stream().map(voter -> voter.self().id()).collect(Collectors.toSet());
@@ -70,7 +74,7 @@ final class DrainedLeaderTransfer {
      * reach this node, but cannot be reached, would not benefit from another leader.
      */
     private boolean reachesMore(NodeReport voter, Set<NodeId> answering) {
-        return System.nanoTime() - leadsSinceNanos > BRIDGE_PAUSE.toNanos()
+        return nanos.getAsLong() - leadsSinceNanos > BRIDGE_PAUSE.toNanos()
                 && voter.leaderless().stream()
                         .anyMatch(other -> !answering.contains(other)
                                 && !leaderless.all().contains(other)
@@ -80,7 +84,7 @@ final class DrainedLeaderTransfer {
 
     /** Called when this node becomes the leader or stops leading. */
     void begin() {
-        leadsSinceNanos = System.nanoTime();
+        leadsSinceNanos = nanos.getAsLong();
     }
 
     private void transferTo(NodeReport next) {
@@ -90,10 +94,10 @@ final class DrainedLeaderTransfer {
                 : "transferring leadership to a node that reaches more members";
         Futures.whenDone(
                 peers.transferLeadership(next.self().id(), TIMEOUT),
-                (done, failure) -> thread.run(() -> {
+                (done, failure) -> thread.execute(() -> {
                     isUnderWay = false;
                     failures = failure == null ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
-                    nextNanos = System.nanoTime()
+                    nextNanos = nanos.getAsLong()
                             + (failure == null
                                     ? 0
                                     : PAUSE.multipliedBy(1L << (failures - 1)).toNanos());

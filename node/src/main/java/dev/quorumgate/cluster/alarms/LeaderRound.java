@@ -6,11 +6,9 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
-import java.io.Closeable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the result, compares their clocks, and transfers leadership if another node should lead. Every node also asks members for reports, so that
  * one which lost its disk learns that it belongs to a cluster; see {@link ForeignMembership}. All state belongs to the thread {@code leader-round}.
  */
-public final class LeaderRound implements Closeable {
-    private static final long PAUSE_MILLIS = 1000;
+public final class LeaderRound {
     private static final Duration TIMEOUT = Duration.ofMillis(900);
 
     /** After this time a voter counts as silent. A single late answer does not matter. */
@@ -39,13 +39,14 @@ public final class LeaderRound implements Closeable {
 
     private final NodeId self;
     private final ClusterPeers peers;
-    private final DiskWatch disk;
+    private final Supplier<NodeReport.Disk> disk;
     private final LeaderWatch leaders;
     private final AlarmBoard board;
     private final PushAdmission admission;
     private final ClockWatch clocks;
     private final Clock clock;
-    private final OwnerThread thread = new OwnerThread("leader-round");
+    private final LongSupplier nanos;
+    private final Executor thread;
     private final DrainedLeaderTransfer transfer;
 
     private final Map<NodeId, Known> known = new HashMap<>();
@@ -64,16 +65,19 @@ public final class LeaderRound implements Closeable {
 
     private record Known(NodeReport report, long atNanos) {}
 
-    /** Creates the rounds. {@link #start} begins them. */
     public LeaderRound(
             NodeId self,
             ClusterPeers peers,
             Leaderless leaderless,
-            DiskWatch disk,
+            Supplier<NodeReport.Disk> disk,
             LeaderWatch leaders,
             AlarmBoard board,
             PushAdmission admission,
-            Clock clock) {
+            Clock clock,
+            LongSupplier nanos,
+            Executor thread) {
+        this.nanos = nanos;
+        this.thread = thread;
         this.self = self;
         this.peers = peers;
         this.disk = disk;
@@ -82,24 +86,13 @@ public final class LeaderRound implements Closeable {
         this.admission = admission;
         this.clocks = new ClockWatch(self.name(), board);
         this.clock = clock;
-        this.transfer = new DrainedLeaderTransfer(peers, leaderless, thread);
-    }
-
-    /** Begins the rounds. */
-    public LeaderRound start() {
-        thread.every(PAUSE_MILLIS, this::round);
-        return this;
-    }
-
-    @Override
-    public void close() {
-        thread.close();
+        this.transfer = new DrainedLeaderTransfer(peers, leaderless, nanos, thread);
     }
 
     private void round() {
         if (peers.leads() != leads) {
             leads = !leads;
-            leadsSinceNanos = System.nanoTime();
+            leadsSinceNanos = nanos.getAsLong();
             transfer.begin();
             known.clear();
             formatsOfNonVoters.clear();
@@ -125,7 +118,7 @@ public final class LeaderRound implements Closeable {
                     if (report != null) {
                         leaders.answered(member.id(), report.role());
                     }
-                    thread.run(() -> takeFormat(member, report));
+                    thread.execute(() -> takeFormat(member, report));
                 });
             }
         }
@@ -143,7 +136,7 @@ public final class LeaderRound implements Closeable {
 
     /** Runs a round now instead of within a second. */
     public void checkNow() {
-        thread.run(this::round);
+        thread.execute(this::round);
     }
 
     /** Whether the clock of another node was right at the latest comparison. Also true without a recent one. */
@@ -157,7 +150,7 @@ public final class LeaderRound implements Closeable {
 
     /** The last reports of the other voters that answered recently. */
     private Stream<Known> answering() {
-        long now = System.nanoTime();
+        long now = nanos.getAsLong();
         return peers.voters().stream()
                 .filter(voter -> !voter.id().equals(self))
                 .flatMap(voter -> Optional.ofNullable(known.get(voter.id())).stream())
@@ -178,13 +171,13 @@ public final class LeaderRound implements Closeable {
 
     private void ask(Member member) {
         Instant sent = clock.instant();
-        long sentNanos = System.nanoTime();
+        long sentNanos = nanos.getAsLong();
         Futures.whenDone(
                 peers.ask(member, admission.refusesPushesBecause().isPresent(), peers.term(), TIMEOUT),
                 (report, failure) -> {
                     if (report != null) {
-                        Duration way = Duration.ofNanos(System.nanoTime() - sentNanos);
-                        thread.run(() -> take(member, report, sent, way));
+                        Duration way = Duration.ofNanos(nanos.getAsLong() - sentNanos);
+                        thread.execute(() -> take(member, report, sent, way));
                     }
                 });
     }
@@ -194,7 +187,7 @@ public final class LeaderRound implements Closeable {
             return;
         }
         leaders.answered(member.id(), report.role());
-        known.put(member.id(), new Known(report, System.nanoTime()));
+        known.put(member.id(), new Known(report, nanos.getAsLong()));
         report.heap().ifPresent(heap -> heaps.put(member.id(), heap));
         clocks.compare(member.name(), sent, report.clock(), way);
         boolean refusedBefore = admission.refusesPushesBecause().isPresent();
@@ -275,7 +268,7 @@ public final class LeaderRound implements Closeable {
     }
 
     private List<DiskSpacePolicy.Voter> voters() {
-        long now = System.nanoTime();
+        long now = nanos.getAsLong();
         return peers.voters().stream()
                 .map(voter -> voter.id().equals(self) ? own() : voter(voter, now))
                 .toList();
@@ -287,7 +280,7 @@ public final class LeaderRound implements Closeable {
                 board.has(Alarm.Kind.NOSPACE, self.name()),
                 board.has(Alarm.Kind.NOMEMORY, self.name()),
                 false,
-                Optional.of(disk.latest()));
+                Optional.of(disk.get()));
     }
 
     private DiskSpacePolicy.Voter voter(Member voter, long now) {

@@ -4,6 +4,7 @@ import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** What a node of a cluster of three voters and a non-voter says of itself, where n2 leads. */
@@ -50,7 +51,7 @@ public final class SampleReport {
     }
 
     public SampleReport role(RaftStatus.Role other) {
-        message.setRole(Role.valueOf(other.name()));
+        message.setRole(other == RaftStatus.Role.NONE ? Role.SILENT : Role.valueOf(other.name()));
         return this;
     }
 
@@ -91,6 +92,31 @@ public final class SampleReport {
 
     public SampleReport waiting(Member other) {
         message.addWaiting(other.toMessage());
+        return this;
+    }
+
+    public SampleReport logFormatMax(int format) {
+        message.setLogFormatMax(format);
+        return this;
+    }
+
+    public SampleReport entryBytesMax(int bytes) {
+        message.setEntryBytesMax(bytes);
+        return this;
+    }
+
+    public SampleReport heap(long bytes) {
+        message.setHeapBytes(bytes);
+        return this;
+    }
+
+    public SampleReport clock(Instant time) {
+        message.setClockNanos(ChronoUnit.NANOS.between(Instant.EPOCH, time));
+        return this;
+    }
+
+    public SampleReport leaderless(String member) {
+        message.addLeaderless(member);
         return this;
     }
 

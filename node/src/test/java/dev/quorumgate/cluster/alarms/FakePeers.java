@@ -1,0 +1,99 @@
+package dev.quorumgate.cluster.alarms;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+
+/** The cluster as n1 sees it. Requests stay pending until the test completes them. */
+final class FakePeers implements ClusterPeers {
+    record Request(String member, boolean pushesRefused, long term, CompletableFuture<NodeReport> response) {}
+
+    final List<Request> pending = new ArrayList<>();
+    final List<String> transfers = new ArrayList<>();
+    Configuration members = SampleReport.MEMBERS;
+    boolean leads = true;
+    long term = 7;
+    boolean isDrained;
+    int recordedFormat = LogFormat.READ_BY_ALL;
+    TableRoom room = TableRoom.UNLIMITED;
+    int formatRecordings;
+
+    @Override
+    public boolean leads() {
+        return leads;
+    }
+
+    @Override
+    public Optional<Member> leader() {
+        return members.named(leads ? "n1" : "n2");
+    }
+
+    @Override
+    public boolean isDrained() {
+        return isDrained;
+    }
+
+    @Override
+    public boolean isAside() {
+        return false;
+    }
+
+    @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
+    public List<Member> voters() {
+        return members.voters();
+    }
+
+    @Override
+    public List<Member> members() {
+        return members.all();
+    }
+
+    @Override
+    public int recordedFormat() {
+        return recordedFormat;
+    }
+
+    @Override
+    public TableRoom tableRoom() {
+        return room;
+    }
+
+    @Override
+    public void recordFormat() {
+        formatRecordings++;
+    }
+
+    @Override
+    public CompletableFuture<?> transferLeadership(NodeId next, Duration timeout) {
+        transfers.add(next.name());
+        return CompletableFuture.failedFuture(new TimeoutException());
+    }
+
+    @Override
+    public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout) {
+        Request request = new Request(member.name(), pushesRefused, term, new CompletableFuture<>());
+        pending.add(request);
+        return request.response();
+    }
+
+    List<Request> takePending() {
+        List<Request> taken = List.copyOf(pending);
+        pending.clear();
+        return taken;
+    }
+}
