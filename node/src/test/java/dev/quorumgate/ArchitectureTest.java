@@ -25,6 +25,9 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.CommandSteps;
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.cluster.reports.ClusterPeers;
+import dev.quorumgate.cluster.reports.MemberReports;
+import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.gateway.audit.CommandAudit;
 import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
@@ -237,6 +240,18 @@ class ArchitectureTest {
                 .that(resideInAnyPackage(ours("storage.backup")))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(ours("storage.rocks", "storage.codec", "state")))
+                .check(CLASSES);
+    }
+
+    /** The health watch reads the table while the disk hangs, and both Ratis and a logger may wait for the disk. */
+    @Test
+    void theMemberTableNeitherLogsNorCallsRaft() {
+        noClasses()
+                .that()
+                .belongToAnyOf(MemberReports.class, MemberStatus.class)
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("org.slf4j..", "dev.quorumgate.cluster.raft..")
+                        .or(assignableTo(ClusterPeers.class)))
                 .check(CLASSES);
     }
 

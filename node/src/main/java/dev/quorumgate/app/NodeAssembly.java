@@ -408,7 +408,7 @@ final class NodeAssembly implements Closeable {
                 new NodeMetrics(build, config.cluster().isAlone() ? Optional.empty() : Optional.of(identity.node()));
         metrics.showReplication(node::status, node::statistics);
         metrics.showAlarms(alarms.board()::all, alarms::disk);
-        metrics.showContacts(identity.node(), node::status, alarms.contacts());
+        metrics.showContacts(node.id(), node::status, alarms.reports());
         metrics.showStore(node::latest);
         metrics.showLimits(node::latest, pushSettings.rules().store());
         metrics.showSenders(

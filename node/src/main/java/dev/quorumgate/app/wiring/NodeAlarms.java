@@ -6,13 +6,11 @@ import dev.quorumgate.cluster.alarms.AlarmBoard;
 import dev.quorumgate.cluster.alarms.DiskWatch;
 import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.alarms.HeapWatch;
-import dev.quorumgate.cluster.alarms.LeaderRound;
 import dev.quorumgate.cluster.alarms.LeaderWatch;
-import dev.quorumgate.cluster.alarms.Leaderless;
-import dev.quorumgate.cluster.alarms.PushAdmission;
 import dev.quorumgate.cluster.alarms.SyncWatch;
 import dev.quorumgate.cluster.health.HealthWatch;
-import dev.quorumgate.cluster.health.MemberReports;
+import dev.quorumgate.cluster.leader.LeaderRound;
+import dev.quorumgate.cluster.leader.PushAdmission;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.HeapPlan;
@@ -23,10 +21,12 @@ import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.peer.PeerNotifications;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
+import dev.quorumgate.cluster.reports.ClusterPeers;
+import dev.quorumgate.cluster.reports.MemberReports;
+import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.telemetry.MemberContacts;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.state.command.TableRoom;
@@ -36,7 +36,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -58,8 +57,6 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private final ShutdownHook termination;
     private final AlarmBoard board;
     private final PushAdmission admission;
-    private final Leaderless leaderless = new Leaderless();
-    private final MemberContacts contacts = new MemberContacts(System::nanoTime);
     private final MemberReports reports = new MemberReports(System::nanoTime);
     private final Closer watches = new Closer();
     private final ReadMemory readMemory = new ReadMemory(HeapPlan.ofThisProcess());
@@ -72,6 +69,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private volatile Supplier<Optional<String>> fileProblem = Optional::empty;
     private volatile String self = "";
     private volatile Optional<LeaderRound> round = Optional.empty();
+    private volatile Optional<ReportPoller> poller = Optional.empty();
     private volatile Optional<ForeignMembership> foreignMembership = Optional.empty();
 
     public NodeAlarms(NodeConfig config, Clock clock, ShutdownHook termination) {
@@ -124,8 +122,8 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         return board;
     }
 
-    public MemberContacts contacts() {
-        return contacts;
+    public MemberReports reports() {
+        return reports;
     }
 
     public PushAdmission admission() {
@@ -142,7 +140,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         return disk.map(DiskWatch::latest);
     }
 
-    /** Starts to watch the disk, and the other members while this node leads. */
+    /** Starts to watch the disk, the heap and the other members. */
     public void watch(NodeId self, RaftNode node, PeerClient peers, Readiness readiness, NodeFaults faults)
             throws IOException {
         this.self = self.name();
@@ -164,18 +162,15 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         leaders = Optional.of(leaderWatch);
         readiness.askAboutHealth(leaderWatch::unhealthyBecause);
         OwnerThread thread = watches.opened("leader's round", new OwnerThread("leader-round"));
-        round = Optional.of(new LeaderRound(
-                self,
-                new RaftClusterPeers(node, peers, readiness, contacts, reports),
-                leaderless,
-                watch::latest,
-                leaderWatch,
-                board,
-                admission,
-                clock,
-                System::nanoTime,
-                thread::run));
-        thread.every(1000, this::askMembers);
+        ClusterPeers cluster = new RaftClusterPeers(node, peers, readiness, watch);
+        LeaderRound leaderRound = new LeaderRound(cluster, board, admission, System::nanoTime, thread::run);
+        round = Optional.of(leaderRound);
+        ReportPoller.Listener listener = (local, others, fresh) -> {
+            leaderWatch.check(local, others);
+            return leaderRound.update(local, others, fresh);
+        };
+        poller = Optional.of(new ReportPoller(cluster, reports, listener, clock, thread::run));
+        thread.every(ReportPoller.PERIOD_MILLIS, this::askMembers);
     }
 
     /**
@@ -215,7 +210,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
 
     /** Asks the other members now instead of within a second. */
     public void askMembers() {
-        round.ifPresent(LeaderRound::checkNow);
+        poller.ifPresent(ReportPoller::poll);
     }
 
     @Override
@@ -226,12 +221,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
 
     @Override
     public void leaderless(NodeId id) {
-        leaderless.add(id);
-    }
-
-    /** The members that have just asked this node because they have no leader. */
-    List<NodeId> leaderless() {
-        return leaderless.all();
+        reports.askedWithoutLeader(id);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -120,8 +121,10 @@ public final class NodeReporter {
                         statistics.map(ReplicationStatistics::followers).orElse(List.of()))
                 .addAllWaiting(
                         messages(node.waiting().stream().map(WaitingNode::node).toList()))
-                .addAllLeaderless(
-                        alarms.leaderless().stream().map(NodeId::toString).toList())
+                .addAllLeaderless(alarms.reports().snapshot(configuration, node.id()).stream()
+                        .filter(MemberStatus::isLeaderless)
+                        .map(other -> other.member().id().toString())
+                        .toList())
                 .setPushesRefusedBecause(alarms.refusesPushesBecause().orElse(""));
         node.marked()
                 .ifPresent(marked -> report.setMarkedIndex(marked.position().appliedIndex())

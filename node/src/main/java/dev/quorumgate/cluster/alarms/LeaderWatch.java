@@ -1,17 +1,16 @@
 package dev.quorumgate.cluster.alarms;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.reports.LocalState;
+import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,9 +20,6 @@ public final class LeaderWatch {
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
     private static final int TIMEOUT_ELECTIONS = 5;
 
-    /** Members ask each other once a second, and a single lost request does not matter. */
-    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     private static final String TWO_LEADERS = "this node leads, and so does another member, so they may store different"
             + " pushes; stop the leader that has lost the list of members, and replace it: quorumgate member replace";
 
@@ -32,7 +28,6 @@ public final class LeaderWatch {
     private final long timeoutNanos;
     private final LongSupplier nanos;
 
-    private final Map<NodeId, Long> answeredNanos = new HashMap<>();
     private OptionalLong otherLeaderNanos = OptionalLong.empty();
     private State state = State.FINE;
     private long stateSinceNanos;
@@ -57,16 +52,6 @@ public final class LeaderWatch {
         otherLeaderNanos = OptionalLong.of(nanos.getAsLong());
     }
 
-    /** Records the answer of another member. */
-    synchronized void answered(NodeId member, RaftStatus.Role role) {
-        if (role != RaftStatus.Role.NONE) {
-            answeredNanos.put(member, nanos.getAsLong());
-        }
-        if (role == RaftStatus.Role.LEADER) {
-            heardAnotherLeader();
-        }
-    }
-
     /**
      * Why this node is not healthy; empty if it is. A node that only lacks a majority is healthy: the fault is with the
      * missing members, and an orchestrator must not restart the remaining ones.
@@ -75,43 +60,43 @@ public final class LeaderWatch {
         return unhealthyBecause;
     }
 
-    /**
-     * Raises or clears the alarms. For about once a second.
-     *
-     * @param voters empty while this node does not take part in a cluster
-     */
-    synchronized void check(Optional<NodeId> leader, List<Member> voters) {
+    /** Raises or clears the alarms. Call it at least once a second. */
+    public synchronized void check(LocalState local, List<MemberStatus> others) {
         long now = nanos.getAsLong();
-        State current = state(leader, voters, now);
+        State current = state(local, others, now);
         if (current != state) {
             state = current;
             stateSinceNanos = now;
             board.clear(Alarm.Kind.NO_LEADER, self.name());
             board.clear(Alarm.Kind.TWO_LEADERS, self.name());
         }
-        answeredNanos.values().removeIf(at -> now - at > RECENT_NANOS);
         if (state == State.FINE || now - stateSinceNanos < timeoutNanos) {
             unhealthyBecause = Optional.empty();
         } else if (state == State.TWO_LEADERS) {
             board.raise(Alarm.Kind.TWO_LEADERS, self.name(), TWO_LEADERS);
             unhealthyBecause = Optional.of(TWO_LEADERS);
         } else {
-            raiseNoLeader(voters);
+            raiseNoLeader(local.members(), others);
         }
     }
 
-    private State state(Optional<NodeId> leader, List<Member> voters, long now) {
-        if (leader.isEmpty()) {
-            return voters.isEmpty() ? State.FINE : State.NO_LEADER;
+    private State state(LocalState local, List<MemberStatus> others, long now) {
+        if (local.leader().isEmpty()) {
+            return local.isAside() || local.members().voters().isEmpty() ? State.FINE : State.NO_LEADER;
         }
-        boolean isAnotherHeard = otherLeaderNanos.isPresent() && now - otherLeaderNanos.getAsLong() <= RECENT_NANOS;
-        return leader.get().equals(self) && isAnotherHeard ? State.TWO_LEADERS : State.FINE;
+        boolean isAnotherHeard = otherLeaderNanos.stream().anyMatch(at -> now - at <= MemberStatus.RECENT.toNanos())
+                || others.stream()
+                        .flatMap(other -> other.recent().stream())
+                        .anyMatch(report -> report.role() == RaftStatus.Role.LEADER);
+        return local.leads() && isAnotherHeard ? State.TWO_LEADERS : State.FINE;
     }
 
-    private void raiseNoLeader(List<Member> voters) {
-        boolean isMajorityRunning = QuorumSafety.of(voters, id -> id.equals(self) || answeredNanos.containsKey(id))
-                        .tolerance()
-                >= 0;
+    private void raiseNoLeader(Configuration members, List<MemberStatus> others) {
+        int voters = members.voters().size();
+        long down = others.stream()
+                .filter(other -> other.isVoter() && !other.isRunning())
+                .count();
+        boolean isMajorityRunning = voters - down >= QuorumSafety.majorityOf(voters);
         String detail = isMajorityRunning
                 ? "this node has no leader, although a majority of the voters is running; check the free disk space, the"
                         + " logs, and the network between the nodes"

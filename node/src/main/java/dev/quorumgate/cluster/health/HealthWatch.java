@@ -7,6 +7,8 @@ import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.cluster.model.Participation.Impairment;
 import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.cluster.reports.MemberReports;
+import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import java.io.Closeable;
 import java.time.Duration;
@@ -32,13 +34,14 @@ public final class HealthWatch implements Closeable {
     private static final Duration STORE_WAIT_MAX = Duration.ofSeconds(30);
 
     private final RaftNode node;
+    private final MemberReports reports;
     private final AlarmBoard board;
     private final Supplier<Optional<Instant>> certificateEnd;
     private final DiskProbe disk = new DiskProbe();
     private final Stall writing = new Stall();
     private final Stall applying = new Stall();
     private final LinkWatch links;
-    private final StepAsideRule rule;
+    private final StepAsideRule rule = new StepAsideRule();
     private final OwnerThread thread = new OwnerThread("health-watch");
 
     /** Asks Ratis and writes log lines. Both may wait for the disk, which must not stop the watch. */
@@ -54,8 +57,8 @@ public final class HealthWatch implements Closeable {
         this.node = node;
         this.board = board;
         this.certificateEnd = certificateEnd;
-        this.links = new LinkWatch(node.id(), reports);
-        this.rule = new StepAsideRule(node.id(), reports);
+        this.links = new LinkWatch(node.id(), LinkProbe::new);
+        this.reports = reports;
     }
 
     public HealthWatch start() {
@@ -69,20 +72,22 @@ public final class HealthWatch implements Closeable {
 
     private void tick(RaftProgress progress) {
         Configuration members = node.configuration();
+        List<MemberStatus> others = reports.snapshot(members, node.id());
         // A single node has no use for an early warning, so its idle disk may sleep.
         boolean isProbing = members.all().size() > 1 || rule.impairment().isPresent();
         Duration ofProbe = isProbing ? disk.tick(progress.awaitedStore().orElse(progress.folder())) : Duration.ZERO;
         Duration ofLog = writing.tick(progress.written());
         Duration diskWait = Collections.max(List.of(ofProbe, ofLog, writing.lastStep()));
-        Optional<Impairment> ofLinks = links.tick(members);
+        Optional<Impairment> ofLinks = links.tick(others, members.voters().size());
         Duration applyWait = applying.tick(progress.applied());
         rule.tick(
                 ownFault(progress, diskWait, applyWait)
                         .or(this::expiredCertificate)
                         .or(() -> ofLinks),
-                members.voters());
+                others,
+                members.voters().size());
 
-        Participation now = new Participation(rule.impairment(), rule.isAside(), links.unreachable(), diskWait);
+        Participation now = new Participation(rule.impairment(), rule.isAside(), links.unreachable(others), diskWait);
         node.setParticipation(now);
         lasting = rule.isLasting() ? now : Participation.FULL;
     }

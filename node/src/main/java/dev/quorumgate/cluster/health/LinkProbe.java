@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Tests the link to a member with TCP handshakes. The kernel answers those, so a busy member is not taken for a bad link, as it would be with
  * requests. For one thread.
  */
-final class LinkProbe implements Closeable {
+class LinkProbe implements Closeable {
     /** TCP repeats a lost handshake after one second, so the verdict must come earlier. */
     private static final int WAIT_TICKS = 3;
 

@@ -1,12 +1,11 @@
 package dev.quorumgate.cluster.health;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.Participation.Impairment;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.cluster.reports.MemberStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +25,6 @@ final class StepAsideRule {
     /** A node with bad links misses many reports. */
     private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(15);
 
-    private final NodeId self;
-    private final MemberReports reports;
     private Optional<Impairment> impairment = Optional.empty();
     private long badTicks;
     private long goodTicks;
@@ -35,12 +32,7 @@ final class StepAsideRule {
     private boolean isLasting;
     private boolean isAside;
 
-    StepAsideRule(NodeId self, MemberReports reports) {
-        this.self = self;
-        this.reports = reports;
-    }
-
-    void tick(Optional<Impairment> found, List<Member> voters) {
+    void tick(Optional<Impairment> found, List<MemberStatus> others, int voters) {
         badTicks = found.isPresent() ? badTicks + 1 : 0;
         goodTicks = found.isPresent() ? 0 : goodTicks + 1;
         if (found.isPresent() || goodTicks >= RECOVERY_TICKS) {
@@ -52,14 +44,15 @@ final class StepAsideRule {
             isAside = badTicks > GRACE_TICKS
                     && pauseTicks == 0
                     && areMajority(
+                            others,
                             voters,
-                            MemberReports.RECENT,
+                            MemberStatus.RECENT,
                             report -> report.impairedBecause().isEmpty());
-        } else if (cannotElect(voters)) {
+        } else if (cannotElect(others)) {
             isAside = false;
             pauseTicks = PAUSE_TICKS;
         } else {
-            isAside = isLasting && !isNeeded(voters);
+            isAside = isLasting && !isNeeded(others, voters);
         }
     }
 
@@ -77,37 +70,37 @@ final class StepAsideRule {
         return isAside;
     }
 
-    private boolean isNeeded(List<Member> voters) {
-        boolean areLed = others(voters, MemberReports.RECENT)
+    private static boolean isNeeded(List<MemberStatus> others, int voters) {
+        boolean areLed = ofVoters(others, MemberStatus.RECENT)
                 .allMatch(report -> report.leader().isPresent());
         return !areMajority(
-                voters, areLed ? REPORT_AGE_MAX : MemberReports.RECENT, report -> !report.has(Alarm.Kind.IMPAIRED));
+                others,
+                voters,
+                areLed ? REPORT_AGE_MAX : MemberStatus.RECENT,
+                report -> !report.has(Alarm.Kind.IMPAIRED));
     }
 
     /** The others may look healthy and still need this node, for example if a Raft port is blocked between them. */
-    private boolean cannotElect(List<Member> voters) {
-        return others(voters, MemberReports.RECENT).anyMatch(report -> report.has(Alarm.Kind.NO_LEADER))
-                && others(voters, MemberReports.RECENT).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
+    private static boolean cannotElect(List<MemberStatus> others) {
+        return ofVoters(others, MemberStatus.RECENT).anyMatch(report -> report.has(Alarm.Kind.NO_LEADER))
+                && ofVoters(others, MemberStatus.RECENT).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
     }
 
     /** Whether one of the other voters reaches a majority of healthy ones. */
-    private boolean areMajority(List<Member> voters, Duration ageMax, Predicate<NodeReport> isWell) {
-        List<NodeReport> healthy = others(voters, ageMax)
+    private static boolean areMajority(
+            List<MemberStatus> others, int voters, Duration ageMax, Predicate<NodeReport> isWell) {
+        List<NodeReport> healthy = ofVoters(others, ageMax)
                 .filter(isWell)
-                .filter(report ->
-                        report.role() != RaftStatus.Role.NONE && !report.mayStop() && !report.has(Alarm.Kind.NOSPACE))
+                .filter(report -> report.isRunning() && !report.mayStop() && !report.has(Alarm.Kind.NOSPACE))
                 .toList();
         return healthy.stream()
                 .anyMatch(one -> healthy.stream()
                                 .filter(other -> !one.cannotReach(other.self().id()))
                                 .count()
-                        >= QuorumSafety.majorityOf(voters.size()));
+                        >= QuorumSafety.majorityOf(voters));
     }
 
-    private Stream<NodeReport> others(List<Member> voters, Duration ageMax) {
-        return voters.stream()
-                .map(Member::id)
-                .filter(id -> !id.equals(self))
-                .flatMap(id -> reports.report(id, ageMax).stream());
+    private static Stream<NodeReport> ofVoters(List<MemberStatus> others, Duration ageMax) {
+        return others.stream().filter(MemberStatus::isVoter).flatMap(voter -> voter.within(ageMax).stream());
     }
 }

@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.model;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Instant;
 import java.util.Arrays;
@@ -40,6 +41,10 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
                 .filter(role -> role.name().equals(message.getRole().name()))
                 .findFirst()
                 .orElse(RaftStatus.Role.NONE);
+    }
+
+    public boolean isRunning() {
+        return role() != RaftStatus.Role.NONE;
     }
 
     /** The leader that the node knows. */
@@ -196,5 +201,9 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
      *
      * @param isTight whether it is so full that the replicated tables should shrink
      */
-    public record Heap(HeapPlan plan, boolean isTight) {}
+    public record Heap(HeapPlan plan, boolean isTight) {
+        public TableRoom tables(long senderBytes) {
+            return plan.tables(senderBytes, isTight);
+        }
+    }
 }

@@ -1,6 +1,10 @@
 package dev.quorumgate.gateway.telemetry;
 
+import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.reports.MemberReports;
+import dev.quorumgate.cluster.reports.MemberStatus;
+import dev.quorumgate.storage.folder.NodeId;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Optional;
@@ -11,28 +15,35 @@ final class LeaderlessMetrics {
     private LeaderlessMetrics() {}
 
     static void register(
-            PrometheusRegistry registry, String self, Supplier<Optional<RaftStatus>> status, MemberContacts contacts) {
-        Supplier<Optional<RaftStatus>> leaderless =
-                () -> status.get().filter(now -> now.leader().isEmpty());
+            PrometheusRegistry registry, NodeId self, Supplier<Optional<RaftStatus>> status, MemberReports reports) {
+        Supplier<Optional<Configuration>> leaderless =
+                () -> status.get().filter(now -> now.leader().isEmpty()).map(RaftStatus::members);
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_leaderless_reachable_voters")
                 .help("On a node without a leader: the voters that answer it, including itself.")
-                .callback(callback -> leaderless
-                        .get()
-                        .ifPresent(now -> callback.call((double) now.members().voters().stream()
-                                .filter(voter -> voter.name().equals(self) || contacts.answers(voter))
-                                .count())))
+                .callback(callback -> leaderless.get().ifPresent(members -> {
+                    long missing = reports.snapshot(members, self).stream()
+                            .filter(other -> other.isVoter() && !isReachable(other))
+                            .count();
+                    callback.call((double) (members.voters().size() - missing));
+                }))
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_leaderless_silence_seconds")
                 .help("On a node without a leader: time for which it has asked a member without an answer.")
                 .labelNames("member")
                 .callback(callback -> {
-                    if (leaderless.get().isPresent()) {
-                        contacts.silences()
-                                .forEach((member, silence) -> callback.call(silence.toMillis() / 1e3, member));
+                    for (MemberStatus other : reports.snapshot(leaderless.get().orElse(Configuration.NONE), self)) {
+                        other.silence()
+                                .ifPresent(silence -> callback.call(
+                                        isReachable(other) ? 0 : silence.toMillis() / 1e3,
+                                        other.member().name()));
                     }
                 })
                 .register(registry);
+    }
+
+    private static boolean isReachable(MemberStatus member) {
+        return member.answers() && member.isRunning();
     }
 }

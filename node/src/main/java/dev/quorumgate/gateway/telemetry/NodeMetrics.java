@@ -5,6 +5,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.Reason;
@@ -13,6 +14,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.NodeId;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
@@ -159,8 +161,8 @@ public final class NodeMetrics {
     }
 
     /** Adds which members answer this node while it knows no leader. */
-    public void showContacts(String self, Supplier<Optional<RaftStatus>> status, MemberContacts contacts) {
-        LeaderlessMetrics.register(registry, self, status, contacts);
+    public void showContacts(NodeId self, Supplier<Optional<RaftStatus>> status, MemberReports reports) {
+        LeaderlessMetrics.register(registry, self, status, reports);
     }
 
     /** Adds the alarms, and the disk space once it is known. */

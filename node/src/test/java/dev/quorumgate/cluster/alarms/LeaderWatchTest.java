@@ -3,15 +3,17 @@ package dev.quorumgate.cluster.alarms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus.Role;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.cluster.reports.LocalState;
+import dev.quorumgate.cluster.reports.TestReports;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Goal: no leader and two leaders raise an alarm when they last, and an ordinary election does not. */
@@ -21,15 +23,13 @@ class LeaderWatchTest {
     private static final int LONG = 12;
 
     private final AlarmBoard board = new AlarmBoard(Clock.systemUTC(), () -> {});
-    private long nanos;
-    private final LeaderWatch watch = new LeaderWatch(SELF, board, Duration.ofSeconds(1), () -> nanos);
-    private List<Member> voters = IntStream.rangeClosed(1, 3)
-            .mapToObj(i -> new Member("n" + i, "host" + i, 1, 2))
-            .toList();
+    private final TestReports reports = new TestReports();
+    private final LeaderWatch watch = new LeaderWatch(SELF, board, Duration.ofSeconds(1), reports::nanos);
+    private Configuration members = SampleReport.MEMBERS;
 
     @Test
     void aRunningMajorityWithoutALeaderIsUnhealthyUntilItHasOne() {
-        rounds(LONG, Optional.empty(), () -> watch.answered(OTHER, Role.CANDIDATE));
+        rounds(LONG, Optional.empty(), () -> answer(Role.CANDIDATE));
 
         assertThat(board.all()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
         assertThat(watch.unhealthyBecause()).isPresent();
@@ -40,7 +40,7 @@ class LeaderWatchTest {
 
     @Test
     void theSurvivorOfALostMajorityRaisesTheAlarmAndIsNotToBeRestarted() {
-        watch.answered(OTHER, Role.FOLLOWER);
+        answer(Role.FOLLOWER);
 
         rounds(LONG, Optional.empty(), () -> {});
 
@@ -50,7 +50,7 @@ class LeaderWatchTest {
 
     @Test
     void aLeaderThatKeepsHearingAnotherOneIsUnhealthy() {
-        rounds(LONG, Optional.of(SELF), () -> watch.answered(OTHER, Role.LEADER));
+        rounds(LONG, Optional.of(SELF), () -> answer(Role.LEADER));
 
         assertThat(board.all()).extracting(Alarm::kind).containsExactly(Alarm.Kind.TWO_LEADERS);
         assertThat(watch.unhealthyBecause()).isPresent();
@@ -64,28 +64,47 @@ class LeaderWatchTest {
         for (int i = 0; i < 3; i++) {
             rounds(LONG, Optional.of(OTHER), watch::heardAnotherLeader);
             assertAllIsWell();
-            rounds(5, Optional.empty(), () -> watch.answered(OTHER, Role.CANDIDATE));
+            rounds(5, Optional.empty(), () -> answer(Role.CANDIDATE));
             assertAllIsWell();
             rounds(2, Optional.of(SELF), watch::heardAnotherLeader); // the old one has not noticed yet
-            rounds(LONG, Optional.of(SELF), () -> watch.answered(OTHER, Role.FOLLOWER));
+            rounds(LONG, Optional.of(SELF), () -> answer(Role.FOLLOWER));
             assertAllIsWell();
         }
     }
 
     @Test
     void aNodeThatWaitsToBeAddedNeedsNoLeader() {
-        voters = List.of();
+        members = Configuration.NONE;
 
         rounds(LONG, Optional.empty(), () -> {});
 
         assertAllIsWell();
     }
 
+    @Test
+    void neitherAStartingVoterNorANonVoterMakesARunningMajority() {
+        rounds(
+                LONG,
+                Optional.empty(),
+                () -> reports.answer(SampleReport.of("n2").role(Role.NONE), SampleReport.of("n4")));
+
+        assertThat(board.all()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
+        assertThat(watch.unhealthyBecause()).isEmpty();
+    }
+
+    private void answer(Role role) {
+        reports.answer(SampleReport.of("n2").role(role));
+    }
+
     private void rounds(int count, Optional<NodeId> leader, Runnable inEach) {
         for (int i = 0; i < count; i++) {
             inEach.run();
-            nanos += TimeUnit.SECONDS.toNanos(1);
-            watch.check(leader, voters);
+            reports.advance(Duration.ofSeconds(1));
+            long leaderTerm = leader.equals(Optional.of(SELF)) ? 7 : 0;
+            NodeReport.Disk disk = SampleReport.of("n1").build().disk();
+            watch.check(
+                    new LocalState(SELF, members, leader, leaderTerm, false, false, 0, TableRoom.UNLIMITED, disk),
+                    reports.table.snapshot(members, SELF));
         }
     }
 

@@ -5,21 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.cluster.model.SampleReport;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.cluster.reports.TestReports;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StepAsideRuleTest {
     private static final boolean SICK = true;
     private static final boolean WELL = false;
 
-    private final AtomicLong nanos = new AtomicLong();
-    private final MemberReports reports = new MemberReports(nanos::get);
-    private final StepAsideRule rule = new StepAsideRule(NodeId.of("n1"), reports);
+    private final TestReports reports = new TestReports();
+    private final StepAsideRule rule = new StepAsideRule();
     private final SampleReport n2 = SampleReport.of("n2");
     private final SampleReport n3 = SampleReport.of("n3");
 
@@ -84,15 +80,14 @@ class StepAsideRuleTest {
 
     private boolean isAsideAfter(int seconds, boolean isSick, SampleReport... answering) {
         for (int i = 0; i < seconds * Ticks.PER_SECOND; i++) {
-            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(Ticks.MILLIS));
-            Stream.of(answering)
-                    .map(SampleReport::build)
-                    .forEach(report -> reports.answered(report.self().id(), report, Duration.ZERO));
+            reports.advance(Duration.ofMillis(Ticks.MILLIS));
+            reports.answer(answering);
             rule.tick(
                     isSick
                             ? Optional.of(Participation.Impairment.forwardingPushes("its disk hangs"))
                             : Optional.empty(),
-                    SampleReport.MEMBERS.voters());
+                    reports.rows(),
+                    3);
         }
         return rule.isAside();
     }

@@ -5,16 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.HeapPlan;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,9 +136,10 @@ class MetricsPageTest {
                 0);
         metrics.showReplication(
                 () -> status(RaftStatus.Role.LEADER, Optional.of(TestServer.NODE)), () -> Optional.of(statistics));
-        MemberContacts contacts = new MemberContacts(() -> 0);
-        contacts.record(new Member("n2", "host2", 9191, 9192), false);
-        metrics.showContacts(TestServer.NODE, () -> status(RaftStatus.Role.FOLLOWER, Optional.empty()), contacts);
+        MemberReports reports = new MemberReports(() -> 0);
+        reports.failed(NodeId.of("n2"));
+        metrics.showContacts(
+                NodeId.of(TestServer.NODE), () -> status(RaftStatus.Role.FOLLOWER, Optional.empty()), reports);
     }
 
     private static Optional<RaftStatus> status(RaftStatus.Role role, Optional<String> leader) {

@@ -7,12 +7,15 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.cluster.reports.TestReports;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -113,21 +115,20 @@ class NodeMetricsTest {
     @Test
     void aNodeWithoutALeaderReportsWhichMembersAnswerIt() throws IOException {
         List<Member> members = members();
-        AtomicLong seconds = new AtomicLong();
         AtomicReference<Optional<String>> leader = new AtomicReference<>(Optional.empty());
         Configuration configuration = new Configuration(1, members.subList(0, 3), members.subList(3, 4));
-        MemberContacts contacts = new MemberContacts(() -> TimeUnit.SECONDS.toNanos(seconds.get()));
+        TestReports reports = new TestReports();
         metrics.showContacts(
-                "n1",
+                TestReports.SELF,
                 () -> Optional.of(new RaftStatus(RaftStatus.Role.FOLLOWER, leader.get(), 1, 7, 7, -1, configuration)),
-                contacts);
+                reports.table);
         String silence = "quorumgate_raft_leaderless_silence_seconds";
         String reachable = "quorumgate_raft_leaderless_reachable_voters";
 
-        for (; seconds.get() < 20; seconds.incrementAndGet()) {
-            contacts.record(members.get(1), true);
-            contacts.record(members.get(2), false);
-            contacts.record(members.get(3), true);
+        for (int second = 0; second < 20; second++) {
+            reports.answer(SampleReport.of("n2"), SampleReport.of("n4"));
+            reports.table.failed(NodeId.of("n3"));
+            reports.advance(Duration.ofSeconds(1));
         }
         assertThat(values(silence)).isEqualTo(Map.of("n2", 0.0, "n3", 20.0, "n4", 0.0));
         assertThat(values(reachable)).containsExactly(Map.entry("", 2.0));
@@ -136,10 +137,12 @@ class NodeMetricsTest {
         assertThat(values(silence)).isEmpty();
         assertThat(values(reachable)).isEmpty();
 
-        seconds.addAndGet(3600);
+        reports.answer(SampleReport.of("n2"), SampleReport.of("n3"), SampleReport.of("n4"));
+        reports.advance(Duration.ofSeconds(2));
         leader.set(Optional.empty());
-        contacts.record(members.get(2), false);
-        assertThat(values(silence)).as("the next outage").isEqualTo(Map.of("n3", 0.0));
+        reports.answer(SampleReport.of("n2").role(RaftStatus.Role.NONE));
+        reports.table.failed(NodeId.of("n3"));
+        assertThat(values(silence)).as("the next outage").isEqualTo(Map.of("n2", 2.0, "n3", 2.0, "n4", 0.0));
         assertThat(values(reachable)).containsExactly(Map.entry("", 1.0));
     }
 

@@ -1,7 +1,8 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.alarms.AlarmBoard;
 import dev.quorumgate.cluster.model.Alarm;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,20 +1,17 @@
-package dev.quorumgate.cluster.health;
+package dev.quorumgate.cluster.reports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MemberReportsTest {
-    private static final NodeId N1 = NodeId.of("n1");
     private static final NodeId N2 = NodeId.of("n2");
 
-    private final AtomicLong nanos = new AtomicLong();
-    private final MemberReports reports = new MemberReports(nanos::get);
+    private final TestReports test = new TestReports();
+    private final MemberReports reports = test.table;
 
     @Test
     void theReasonOfAnExitLastsUntilTheMemberIsBack() {
@@ -29,24 +26,32 @@ class MemberReportsTest {
     }
 
     @Test
-    void aComplaintRightAfterACutDoesNotCount() {
-        reports.failed(N2);
-        for (int second = 1; second <= 4; second++) {
-            answer(SampleReport.of("n2").unreachable("n1"), 1);
-            assertThat(reports.cannotReach(N2, N1)).isEqualTo(second == 4);
-        }
+    void anOvertakenResponseDoesNotReplaceANewerOne() {
+        answer(SampleReport.of("n2"), 1);
+        test.answer(SampleReport.of("n2").impaired(), Duration.ofMillis(500));
+
+        assertThat(reports.lastProblem(N2)).isEmpty();
+    }
+
+    @Test
+    void forgetsARemovedMember() {
+        answer(SampleReport.of("n2").impaired(), 1);
+
+        reports.keepOnly(SampleReport.MEMBERS.without(SampleReport.member("n2")));
+
+        assertThat(reports.lastProblem(N2)).isEmpty();
     }
 
     @Test
     void aLongLinkIsSuspectOnlyIfAnAnswerIsLaterThanUsual() {
         answer(SampleReport.of("n2"), 600);
-        assertThat(reports.isSuspect(N2)).isFalse();
+        assertThat(test.rows().get(0).isSuspect()).isFalse();
         answer(SampleReport.of("n2"), 800);
-        assertThat(reports.isSuspect(N2)).isTrue();
+        assertThat(test.rows().get(0).isSuspect()).isTrue();
     }
 
     private void answer(SampleReport report, int millis) {
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-        reports.answered(N2, report.build(), Duration.ofMillis(millis));
+        test.advance(Duration.ofSeconds(1));
+        test.answer(report, Duration.ofMillis(millis));
     }
 }

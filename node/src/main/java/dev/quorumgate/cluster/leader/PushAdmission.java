@@ -1,18 +1,17 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.leader;
 
 import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import dev.quorumgate.cluster.reports.LocalState;
+import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.state.command.TableRoom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/**
- * What the members can store, as the {@link LeaderRound} has found it: whether pushes are refused for lack of space, and the
- * limits for entries. The leader decides that, and followers hear from it whether pushes are refused. Thread-safe.
- */
+/** Publishes the {@link WriteLimits} to the write path. A follower learns from the leader whether pushes are refused. Thread-safe. */
 public final class PushAdmission implements WriteAdmission {
     /** The leader repeats its decision every second. After this time without one, it is unknown. */
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -21,15 +20,8 @@ public final class PushAdmission implements WriteAdmission {
     private final long senderBytes;
     private final Supplier<NodeReport.Heap> ownHeap;
     private final Runnable askOthers;
-    private volatile TableRoom roomOfOthers = TableRoom.UNLIMITED;
-
-    private volatile Optional<String> own = Optional.empty();
+    private volatile WriteLimits limits = WriteLimits.UNKNOWN;
     private volatile Decision received = new Decision(false, -1, System.nanoTime());
-
-    private volatile Optional<EntryLimit> entryLimit = Optional.empty();
-
-    /** The limits that all voters support; the format is 0 if one of them does not answer. */
-    record EntryLimit(int bytes, String smallest, int format) {}
 
     private record Decision(boolean refused, long term, long atNanos) {}
 
@@ -48,30 +40,19 @@ public final class PushAdmission implements WriteAdmission {
     /** People delete groups to make room, so the trash is given up when pushes need it. */
     @Override
     public long trashBytesMax() {
-        return own.isPresent() ? 0 : Math.min(trashBytes, tableRoom().trashBytes());
+        return limits.refusal().isPresent()
+                ? 0
+                : Math.min(trashBytes, tableRoom().trashBytes());
     }
 
     @Override
     public TableRoom tableRoom() {
-        return roomIn(ownHeap.get()).min(roomOfOthers);
-    }
-
-    /**
-     * Makes the tables fit into the heaps of the other members as well.
-     *
-     * @param forUnknown the room for the members that have not reported their heap
-     */
-    void fitTables(List<NodeReport.Heap> heaps, TableRoom forUnknown) {
-        roomOfOthers = heaps.stream().map(this::roomIn).reduce(forUnknown, TableRoom::min);
+        return ownHeap.get().tables(senderBytes).min(limits.roomOfOthers());
     }
 
     @Override
     public long unpackedBytesMax() {
         return HeapPlan.unpackedBytesMax(tableRoom());
-    }
-
-    private TableRoom roomIn(NodeReport.Heap heap) {
-        return heap.plan().tables(senderBytes, heap.isTight());
     }
 
     @Override
@@ -82,44 +63,35 @@ public final class PushAdmission implements WriteAdmission {
     /** Members may have different limits for pushes, and an entry that a member cannot store would prevent it from storing any later one. */
     @Override
     public Optional<String> refusesEntryBecause(int bytes) {
-        return entryLimit
-                .filter(limit -> bytes > limit.bytes)
-                .map(limit -> "it takes " + bytes + " bytes in the log, and node " + limit.smallest + " can store "
-                        + limit.bytes + "; push less at a time, or give all nodes the same --push.max-body-size");
+        return limits.entry()
+                .filter(limit -> bytes > limit.bytes())
+                .map(limit -> "it takes " + bytes + " bytes in the log, and node " + limit.smallest() + " can store "
+                        + limit.bytes() + "; push less at a time, or give all nodes the same --push.max-body-size");
     }
 
     @Override
     public boolean knowsEntryLimits() {
-        return entryLimit.isPresent();
+        return limits.entry().isPresent();
     }
 
     @Override
     public int commonFormat() {
-        return entryLimit.map(EntryLimit::format).orElse(0);
-    }
-
-    void limitEntries(EntryLimit limit) {
-        entryLimit = Optional.of(limit);
-    }
-
-    /** The limits are unknown: the other voters have to be asked, or another node leads. */
-    void forgetEntryLimits() {
-        entryLimit = Optional.empty();
+        return limits.entry().map(WriteLimits.EntryLimit::format).orElse(0);
     }
 
     @Override
     public Optional<String> refusesPushesBecause() {
-        return own;
+        return limits.refusal();
     }
 
     /** Whether pushes are refused, as far as this node knows. */
     public boolean refusesPushes() {
         Decision latest = received;
-        return own.isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < VALID_NANOS);
+        return limits.refusal().isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < VALID_NANOS);
     }
 
-    void decide(Optional<String> refusal) {
-        own = refusal;
+    void decide(LocalState local, DiskSpacePolicy.Voter own, List<MemberStatus> others, Tenure tenure) {
+        limits = WriteLimits.of(local, own, others, tenure, senderBytes);
     }
 
     /** Records the decision of the leader. A decision from an earlier term is ignored. */

@@ -1,4 +1,4 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;

@@ -1,9 +1,11 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.leader;
 
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.cluster.reports.ClusterPeers;
+import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
@@ -29,48 +31,17 @@ final class FakePeers implements ClusterPeers {
     int formatRecordings;
 
     @Override
-    public boolean leads() {
-        return leads;
-    }
-
-    @Override
-    public Optional<Member> leader() {
-        return members.named(leads ? "n1" : "n2");
-    }
-
-    @Override
-    public boolean isDrained() {
-        return isDrained;
-    }
-
-    @Override
-    public boolean isAside() {
-        return false;
-    }
-
-    @Override
-    public long term() {
-        return term;
-    }
-
-    @Override
-    public List<Member> voters() {
-        return members.voters();
-    }
-
-    @Override
-    public List<Member> members() {
-        return members.all();
-    }
-
-    @Override
-    public int recordedFormat() {
-        return recordedFormat;
-    }
-
-    @Override
-    public TableRoom tableRoom() {
-        return room;
+    public LocalState local() {
+        return new LocalState(
+                NodeId.of("n1"),
+                members,
+                Optional.of(NodeId.of(leads ? "n1" : "n2")),
+                leads ? term : 0,
+                isDrained,
+                false,
+                recordedFormat,
+                room,
+                SampleReport.of("n1").build().disk());
     }
 
     @Override

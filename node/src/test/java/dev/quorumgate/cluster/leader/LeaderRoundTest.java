@@ -1,17 +1,19 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.quorumgate.cluster.alarms.AlarmBoard;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.cluster.reports.MemberReports;
+import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -22,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: the leader n1 admits only what all members can store. n2 and n3 are voters, and n4 is a non-voter. */
 class LeaderRoundTest {
-    private static final NodeId SELF = NodeId.of("n1");
     private static final int FORMAT = 9;
     private static final int ENTRY_BYTES = 1000;
     private static final long HEAP = 1L << 30;
@@ -38,18 +39,9 @@ class LeaderRoundTest {
     private final SampleReport n3 = report("n3");
     private final SampleReport n4 = report("n4");
     private long nanos;
-    private final Leaderless leaderless = new Leaderless();
-    private final LeaderRound round = new LeaderRound(
-            SELF,
-            peers,
-            leaderless,
-            () -> n2.build().disk(),
-            new LeaderWatch(SELF, board, Duration.ofSeconds(1), () -> nanos),
-            board,
-            admission,
-            clock,
-            () -> nanos,
-            Runnable::run);
+    private final MemberReports reports = new MemberReports(() -> nanos);
+    private final LeaderRound round = new LeaderRound(peers, board, admission, () -> nanos, Runnable::run);
+    private final ReportPoller poller = new ReportPoller(peers, reports, round, clock, Runnable::run);
 
     @Test
     void usesNoReportFromBeforeItsTenure() {
@@ -65,6 +57,19 @@ class LeaderRoundTest {
         respond(peers.takePending(), n2, n3.logFormatMax(8), n4);
         assertThat(admission.commonFormat()).isEqualTo(8);
         assertThat(peers.formatRecordings).isPositive();
+    }
+
+    @Test
+    void usesNoReportThatItRequestedInAnEarlierTerm() {
+        rounds(1, n2, n3, n4);
+        poll();
+        List<FakePeers.Request> earlier = peers.takePending();
+
+        peers.term += 2;
+        poll();
+        respond(earlier, n2, n3, n4);
+
+        assertThat(admission.knowsEntryLimits()).isFalse();
     }
 
     @Test
@@ -120,6 +125,18 @@ class LeaderRoundTest {
         assertThat(admission.tableRoom()).isEqualTo(roomIn(SMALL_HEAP));
         assertThat(admission.refusesEntryBecause(100)).isEmpty();
         assertThat(admission.refusesEntryBecause(101).orElseThrow()).contains("node n3 can store 100");
+    }
+
+    @Test
+    void aRemovedMemberLimitsNothing() {
+        rounds(1, n2, n3.heap(SMALL_HEAP).entryBytesMax(100).logFormatMax(8), n4);
+
+        peers.members = peers.members.without(SampleReport.member("n3"));
+        poll();
+
+        assertThat(admission.refusesEntryBecause(ENTRY_BYTES)).isEmpty();
+        assertThat(admission.tableRoom()).isEqualTo(roomIn(HEAP));
+        assertThat(admission.commonFormat()).isEqualTo(FORMAT);
     }
 
     @Test
@@ -225,7 +242,7 @@ class LeaderRoundTest {
     @Test
     void keepsLeadingIfTheLeaderlessMemberReachesItToo() {
         for (int i = 0; i < 30; i++) {
-            leaderless.add(NodeId.of("n3"));
+            reports.askedWithoutLeader(NodeId.of("n3"));
             rounds(1, report("n2").leaderless("n3"), n4);
         }
         assertThat(peers.transfers).isEmpty();
@@ -240,7 +257,7 @@ class LeaderRoundTest {
 
     private void poll() {
         nanos += TimeUnit.SECONDS.toNanos(1);
-        round.checkNow();
+        poller.poll();
     }
 
     /** Requests to all other members fail. */

@@ -1,5 +1,6 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.leader;
 
+import dev.quorumgate.cluster.alarms.AlarmBoard;
 import dev.quorumgate.cluster.model.Alarm;
 import java.time.Duration;
 import java.time.Instant;

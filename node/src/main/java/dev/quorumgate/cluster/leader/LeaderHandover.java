@@ -1,0 +1,86 @@
+package dev.quorumgate.cluster.leader;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.reports.ClusterPeers;
+import dev.quorumgate.cluster.reports.MemberStatus;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Transfers leadership if this node is drained, or if another voter reaches a member to which only this node's link is broken. */
+final class LeaderHandover {
+    private static final Logger logger = LoggerFactory.getLogger(LeaderHandover.class);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** The pause after a failed transfer, which is doubled each time: nothing can be stored during a transfer. */
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private static final int DOUBLINGS_MAX = 5;
+
+    /** Keeps leadership from moving back and forth if each of two nodes reaches a member that the other one does not. */
+    private static final Duration TENURE_MIN = Duration.ofSeconds(20);
+
+    private final ClusterPeers peers;
+    private final LongSupplier nanos;
+    private final Executor thread;
+    private boolean isUnderWay;
+    private int failures;
+    private long nextNanos;
+
+    LeaderHandover(ClusterPeers peers, LongSupplier nanos, Executor thread) {
+        this.peers = peers;
+        this.nanos = nanos;
+        this.thread = thread;
+        this.nextNanos = nanos.getAsLong();
+    }
+
+    /** Transfers leadership, if necessary, to a voter that is ready. Without one, this node continues to lead. */
+    void check(boolean isDrained, List<MemberStatus> voters, Tenure tenure) {
+        if (isUnderWay || nextNanos - nanos.getAsLong() > 0) {
+            return;
+        }
+        voters.stream()
+                .filter(tenure::hears)
+                .flatMap(voter -> voter.recent().stream())
+                .filter(voter -> isDrained || voters.stream().anyMatch(other -> bridges(voter, other, tenure)))
+                .filter(voter -> voter.isReady() && voter.impairedBecause().isEmpty())
+                .max(Comparator.comparing((NodeReport voter) -> !voter.has(Alarm.Kind.NOSPACE))
+                        .thenComparing(NodeReport::appliedIndex))
+                .ifPresent(next -> transferTo(next.self().id(), isDrained));
+    }
+
+    /**
+     * Whether a voter hears from another one that has no leader and that this node does not hear from. A member that can
+     * reach this node, but cannot be reached, would not benefit from another leader.
+     */
+    private static boolean bridges(NodeReport voter, MemberStatus other, Tenure tenure) {
+        return other.nowNanos() - tenure.sinceNanos() > TENURE_MIN.toNanos()
+                && voter.leaderless().contains(other.member().id())
+                && !tenure.hears(other)
+                && !other.isLeaderless();
+    }
+
+    private void transferTo(NodeId next, boolean isDrained) {
+        isUnderWay = true;
+        String why = "transferring leadership" + (isDrained ? "" : " to a node that reaches more members");
+        Futures.whenDone(
+                peers.transferLeadership(next, TIMEOUT),
+                (done, failure) -> thread.execute(() -> {
+                    isUnderWay = false;
+                    failures = failure == null ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
+                    nextNanos = nanos.getAsLong() + (failures == 0 ? 0 : PAUSE.toNanos() << (failures - 1));
+                    logger.atInfo()
+                            .addKeyValue("to", next.name())
+                            .addKeyValue("result", failure == null ? "done" : Futures.cause(failure))
+                            .log(why);
+                }));
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quorumgate.cluster.leader;
+
+import dev.quorumgate.cluster.alarms.AlarmBoard;
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.reports.ClusterPeers;
+import dev.quorumgate.cluster.reports.LocalState;
+import dev.quorumgate.cluster.reports.MemberStatus;
+import dev.quorumgate.cluster.reports.ReportPoller;
+import dev.quorumgate.state.command.TableRoom;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/** Acts on the members' reports: publishes the write limits and, on the leader, compares clocks and hands over. For the poller's thread. */
+public final class LeaderRound implements ReportPoller.Listener {
+    private final ClusterPeers peers;
+    private final AlarmBoard board;
+    private final PushAdmission admission;
+    private final LongSupplier nanos;
+    private final ClockWatch clocks;
+    private final LeaderHandover handover;
+    private Tenure tenure;
+
+    public LeaderRound(
+            ClusterPeers peers, AlarmBoard board, PushAdmission admission, LongSupplier nanos, Executor thread) {
+        this.peers = peers;
+        this.board = board;
+        this.admission = admission;
+        this.nanos = nanos;
+        this.clocks = new ClockWatch(peers.local().self().name(), board);
+        this.handover = new LeaderHandover(peers, nanos, thread);
+        this.tenure = new Tenure(0, nanos.getAsLong(), TableRoom.UNLIMITED);
+    }
+
+    @Override
+    public boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Answer> fresh) {
+        tenure = tenure.next(local, nanos.getAsLong());
+        admission.decide(local, own(local.self().name(), local.disk()), others, tenure);
+        if (admission.knowsEntryLimits()) {
+            peers.recordFormat();
+        }
+        List<MemberStatus> followers = others.stream()
+                .filter(other -> local.leads() && other.isVoter())
+                .toList();
+        compareClocks(followers, fresh);
+        handover.check(local.isDrained(), followers, tenure);
+        return admission.refusesPushesBecause().isPresent();
+    }
+
+    /** Whether the clock of another node was right at the latest comparison. Also true without a recent one. Thread-safe. */
+    public boolean isClockRight(String member) {
+        return clocks.isRight(member);
+    }
+
+    private void compareClocks(List<MemberStatus> followers, Optional<MemberStatus.Answer> fresh) {
+        Set<String> heard = followers.stream()
+                .filter(tenure::hears)
+                .map(follower -> follower.member().name())
+                .collect(Collectors.toSet());
+        clocks.keepOnly(heard);
+        fresh.ifPresent(answer -> {
+            String member = answer.report().self().name();
+            if (heard.contains(member)) {
+                clocks.compare(member, answer.askedAt(), answer.report().clock(), answer.roundTrip());
+            }
+        });
+    }
+
+    private DiskSpacePolicy.Voter own(String self, NodeReport.Disk disk) {
+        boolean isFull = board.has(Alarm.Kind.NOSPACE, self);
+        return new DiskSpacePolicy.Voter(self, isFull, board.has(Alarm.Kind.NOMEMORY, self), false, Optional.of(disk));
+    }
+}

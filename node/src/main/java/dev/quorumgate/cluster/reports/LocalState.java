@@ -1,0 +1,29 @@
+package dev.quorumgate.cluster.reports;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.storage.folder.NodeId;
+import java.util.Optional;
+
+/**
+ * This node's state, read once for each decision.
+ *
+ * @param leaderTerm the term in which this node leads; 0 if it does not
+ * @param recordedFormat the highest log format of the applied entries
+ * @param room the room for the tables in the latest entry
+ */
+public record LocalState(
+        NodeId self,
+        Configuration members,
+        Optional<NodeId> leader,
+        long leaderTerm,
+        boolean isDrained,
+        boolean isAside,
+        int recordedFormat,
+        TableRoom room,
+        NodeReport.Disk disk) {
+    public boolean leads() {
+        return leaderTerm > 0;
+    }
+}

@@ -1,0 +1,119 @@
+package dev.quorumgate.cluster.reports;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * The table of the other members. A row lasts as long as its membership, and each reader decides which age of a report it accepts.
+ * Thread-safe. It must neither log nor call Ratis, because the health watch needs its lock while the disk hangs.
+ */
+public final class MemberReports {
+    /** TCP waits for at least 200 ms before it retransmits a packet. */
+    private static final Duration RETRANSMISSION = Duration.ofMillis(180);
+
+    private static final Duration SUSPECT_FOR = Duration.ofSeconds(5);
+
+    private final LongSupplier nanos;
+    private final Map<NodeId, Row> rows = new TreeMap<>();
+
+    private final class Row {
+        Optional<MemberStatus.Answer> last = Optional.empty();
+        Optional<String> exitReason = Optional.empty();
+        Optional<Long> silentSinceNanos = Optional.empty();
+        long steadySinceNanos = now();
+        OptionalLong lateNanos = OptionalLong.empty();
+        OptionalLong leaderlessNanos = OptionalLong.empty();
+        boolean answers;
+        long quickestNanos = Long.MAX_VALUE;
+    }
+
+    /** @param nanos a monotonic clock */
+    public MemberReports(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    public synchronized void answered(NodeId member, MemberStatus.Answer answer) {
+        Row row = row(member);
+        if (!row.answers) {
+            row.exitReason = Optional.empty();
+        }
+        row.answers = true;
+        // Responses can overtake each other.
+        row.last = row.last
+                .filter(last -> last.askedNanos() - answer.askedNanos() > 0)
+                .or(() -> Optional.of(answer));
+        if (answer.report().isRunning() || row.silentSinceNanos.isEmpty()) {
+            row.silentSinceNanos = Optional.of(answer.answeredNanos());
+        }
+        row.quickestNanos = Math.min(row.quickestNanos, answer.roundTrip().toNanos());
+        if (answer.roundTrip().toNanos() - row.quickestNanos >= RETRANSMISSION.toNanos()) {
+            row.lateNanos = OptionalLong.of(answer.answeredNanos());
+        }
+    }
+
+    public synchronized void failed(NodeId member) {
+        Row row = row(member);
+        row.answers = false;
+        row.steadySinceNanos = now();
+        row.lateNanos = OptionalLong.of(now());
+        row.silentSinceNanos = Optional.of(row.silentSinceNanos.orElse(now()));
+    }
+
+    public synchronized void exits(NodeId member, String reason) {
+        row(member).exitReason = Optional.of(reason);
+    }
+
+    /** Records a request from a member that knows no leader. */
+    public synchronized void askedWithoutLeader(NodeId member) {
+        row(member).leaderlessNanos = OptionalLong.of(now());
+    }
+
+    /** Returns the last problem that a member has reported, for the time in which it is silent. */
+    public synchronized Optional<String> lastProblem(NodeId member) {
+        Row row = row(member);
+        return row.exitReason.or(() -> row.last.flatMap(last -> last.report().impairedBecause()));
+    }
+
+    /** Returns a row for each member except this node. */
+    public synchronized List<MemberStatus> snapshot(Configuration members, NodeId self) {
+        return members.all().stream()
+                .filter(member -> !member.id().equals(self))
+                .map(member -> status(member, members.isVoter(member.id())))
+                .toList();
+    }
+
+    long now() {
+        return nanos.getAsLong();
+    }
+
+    synchronized void keepOnly(Configuration members) {
+        rows.keySet().removeIf(id -> !members.has(id));
+    }
+
+    private MemberStatus status(Member member, boolean isVoter) {
+        Row row = row(member.id());
+        long now = now();
+        return new MemberStatus(
+                member,
+                isVoter,
+                now,
+                row.last,
+                row.steadySinceNanos,
+                row.answers,
+                row.silentSinceNanos.map(since -> Duration.ofNanos(now - since)),
+                row.lateNanos.stream().anyMatch(at -> now - at < SUSPECT_FOR.toNanos()),
+                row.leaderlessNanos.stream().anyMatch(at -> now - at <= MemberStatus.RECENT.toNanos()));
+    }
+
+    private Row row(NodeId member) {
+        return rows.computeIfAbsent(member, any -> new Row());
+    }
+}

@@ -1,0 +1,60 @@
+package dev.quorumgate.cluster.reports;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What this node knows about another member at the time {@code nowNanos}. All nanoseconds are monotonic.
+ *
+ * @param steadySinceNanos when a request last failed, or else when the row was created
+ * @param answers whether the latest request succeeded, which shows a working link
+ * @param silence the time since it last reported that Raft was running, or else since the first request ended; empty before that
+ * @param isSuspect whether a recent response was late or missing
+ * @param isLeaderless whether it has recently polled this node without knowing a leader
+ */
+public record MemberStatus(
+        Member member,
+        boolean isVoter,
+        long nowNanos,
+        Optional<Answer> last,
+        long steadySinceNanos,
+        boolean answers,
+        Optional<Duration> silence,
+        boolean isSuspect,
+        boolean isLeaderless) {
+    /** Members poll each other once a second, and a single late response does not matter. */
+    public static final Duration RECENT = Duration.ofSeconds(3);
+
+    public record Answer(NodeReport report, Instant askedAt, long askedNanos, long answeredNanos) {
+        public Duration roundTrip() {
+            return Duration.ofNanos(answeredNanos - askedNanos);
+        }
+    }
+
+    public Optional<NodeReport> within(Duration age) {
+        return last.filter(answer -> nowNanos - answer.answeredNanos <= age.toNanos())
+                .map(Answer::report);
+    }
+
+    public Optional<NodeReport> recent() {
+        return within(RECENT);
+    }
+
+    /** The last report, unless it was requested before the given time. */
+    public Optional<NodeReport> askedSince(long nanos) {
+        return last.filter(answer -> answer.askedNanos - nanos >= 0).map(Answer::report);
+    }
+
+    /** Whether the latest request has failed, at the given time or later. */
+    public boolean hasFailedSince(long nanos) {
+        return !answers && silence.isPresent() && steadySinceNanos - nanos >= 0;
+    }
+
+    /** Whether Raft has recently been running on the member. A member also responds while it starts. */
+    public boolean isRunning() {
+        return recent().filter(NodeReport::isRunning).isPresent();
+    }
+}

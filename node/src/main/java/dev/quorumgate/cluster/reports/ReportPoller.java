@@ -1,0 +1,68 @@
+package dev.quorumgate.cluster.reports;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.concurrent.Futures;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Requests the reports of all other members, and records the results. Every node polls, so it knows the others' health and addresses
+ * before it needs them, and a node that has lost its disk learns that it is a member. Runs on the given thread.
+ */
+public final class ReportPoller {
+    public static final long PERIOD_MILLIS = 1000;
+    private static final Duration TIMEOUT = Duration.ofMillis(900);
+
+    public interface Listener {
+        /** Runs before each poll and after each result. Returns whether this node leads and refuses pushes. */
+        boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Answer> fresh);
+    }
+
+    private final ClusterPeers peers;
+    private final MemberReports reports;
+    private final Listener listener;
+    private final Clock clock;
+    private final Executor thread;
+    private boolean refusesPushes;
+
+    public ReportPoller(ClusterPeers peers, MemberReports reports, Listener listener, Clock clock, Executor thread) {
+        this.peers = peers;
+        this.reports = reports;
+        this.listener = listener;
+        this.clock = clock;
+        this.thread = thread;
+    }
+
+    /** Starts a poll. Any thread may call this. */
+    public void poll() {
+        thread.execute(() -> update(true, Optional.empty()));
+    }
+
+    private void update(boolean isPollDue, Optional<MemberStatus.Answer> fresh) {
+        LocalState local = peers.local();
+        reports.keepOnly(local.members());
+        List<MemberStatus> others = reports.snapshot(local.members(), local.self());
+        boolean refusedBefore = refusesPushes;
+        refusesPushes = listener.update(local, others, fresh);
+        // A changed refusal cannot wait: a voter with a full disk stops unless it knows that pushes are refused.
+        if (isPollDue || refusesPushes != refusedBefore) {
+            others.forEach(other -> ask(other.member(), other.isVoter() ? local.leaderTerm() : 0));
+        }
+    }
+
+    private void ask(Member member, long term) {
+        Instant askedAt = clock.instant();
+        long askedNanos = reports.now();
+        Futures.whenDone(peers.ask(member, refusesPushes && term > 0, term, TIMEOUT), (report, failure) -> {
+            Optional<MemberStatus.Answer> answer = Optional.ofNullable(report)
+                    .map(each -> new MemberStatus.Answer(each, askedAt, askedNanos, reports.now()));
+            // Recorded on this thread, because the poller's own may be waiting for Ratis.
+            answer.ifPresentOrElse(each -> reports.answered(member.id(), each), () -> reports.failed(member.id()));
+            thread.execute(() -> update(false, answer));
+        });
+    }
+}

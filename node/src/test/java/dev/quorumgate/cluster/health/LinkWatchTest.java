@@ -1,0 +1,65 @@
+package dev.quorumgate.cluster.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.cluster.reports.TestReports;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Goal: n1 blames itself only if its good links make no quorum. */
+class LinkWatchTest {
+    private final TestReports reports = new TestReports();
+    private final Set<String> cut = new HashSet<>();
+    private final LinkWatch watch = new LinkWatch(TestReports.SELF, address -> new LinkProbe(address) {
+        @Override
+        void tick(boolean isSuspect) {
+            window().add(cut.contains(address));
+        }
+    });
+
+    @Test
+    void oneBadLinkOfTwoIsNoImpairmentAndTwoAre() {
+        assertThat(after(5, complaint("n2"), SampleReport.of("n3"), complaint("n4")))
+                .isEmpty();
+        assertThat(after(1, complaint("n2"), complaint("n3"))).contains("n2 and n3 cannot reach its admin port");
+    }
+
+    @Test
+    void aComplaintRightAfterAStartOrAPartitionDoesNotCount() {
+        assertThat(after(3, complaint("n2"), complaint("n3"))).isEmpty();
+        reports.table.failed(NodeId.of("n2"));
+        assertThat(after(3, complaint("n2"), complaint("n3"))).isEmpty();
+        assertThat(after(1, complaint("n2"), complaint("n3"))).isPresent();
+    }
+
+    @Test
+    void aMemberIsUnreachableUntilItRespondsEvenIfRaftIsNotRunningThere() {
+        cut.add(SampleReport.member("n2").adminAddress());
+        after(2);
+        assertThat(watch.unreachable(reports.rows())).containsExactly(NodeId.of("n2"));
+
+        after(1, SampleReport.of("n2").role(RaftStatus.Role.NONE));
+        assertThat(watch.unreachable(reports.rows())).isEmpty();
+    }
+
+    private static SampleReport complaint(String member) {
+        return SampleReport.of(member).unreachable("n1");
+    }
+
+    private Optional<String> after(int seconds, SampleReport... responding) {
+        Optional<Participation.Impairment> found = Optional.empty();
+        for (int i = 0; i < seconds * Ticks.PER_SECOND; i++) {
+            reports.advance(Duration.ofMillis(Ticks.MILLIS));
+            reports.answer(responding);
+            found = watch.tick(reports.rows(), 3);
+        }
+        return found.map(Participation.Impairment::cause);
+    }
+}

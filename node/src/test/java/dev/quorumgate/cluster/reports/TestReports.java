@@ -1,0 +1,40 @@
+package dev.quorumgate.cluster.reports;
+
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The member table of n1, with a clock that the test advances. */
+public final class TestReports {
+    public static final NodeId SELF = NodeId.of("n1");
+
+    private long nanos;
+    public final MemberReports table = new MemberReports(this::nanos);
+
+    public long nanos() {
+        return nanos;
+    }
+
+    public void advance(Duration time) {
+        nanos += time.toNanos();
+    }
+
+    public void answer(SampleReport... reports) {
+        Stream.of(reports).forEach(report -> answer(report, Duration.ZERO));
+    }
+
+    public void answer(SampleReport sample, Duration roundTrip) {
+        NodeReport report = sample.build();
+        table.answered(
+                report.self().id(), new MemberStatus.Answer(report, Instant.EPOCH, nanos - roundTrip.toNanos(), nanos));
+    }
+
+    /** The rows of n2, n3 and n4. */
+    public List<MemberStatus> rows() {
+        return table.snapshot(SampleReport.MEMBERS, SELF);
+    }
+}
