@@ -2,6 +2,7 @@ name: long tests
 on:
   schedule: [{cron: '17 2 * * 6'}]
   workflow_dispatch:
+  workflow_call: # from release.yml
 permissions: {contents: read}
 jobs:
   list:

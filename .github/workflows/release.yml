@@ -5,8 +5,10 @@ permissions: {contents: read}
 jobs:
   test:
     uses: ./.github/workflows/test.yml
+  long:
+    uses: ./.github/workflows/long.yml
   build:
-    needs: test
+    needs: [test, long]
     strategy:
       matrix:
         include:
