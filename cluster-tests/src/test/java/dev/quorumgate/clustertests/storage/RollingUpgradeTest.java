@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: an upgrade from log format 7 or 8 fails no request, counts each once, and ends in the newest format.
+ * Goal: an upgrade from log format 7, 8 or 9 fails no request, counts each once, and ends in the newest format.
  *
  * <p>Method: a client for each kind of write sends to all nodes in turn, and never retries. Like a load balancer, the
  * test takes a node out of service before it stops it.
@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingUpgradeTest {
     private static final String LAST_OF_FORMAT_7 = "c7911ca1";
     private static final String OF_FORMAT_8 = "86159b39";
+    private static final String OF_FORMAT_9 = "dd6894be";
     private static final String NEWEST_FORMAT = "the cluster uses log format " + LogFormat.NEWEST;
     private static final int REQUESTS_EACH_PHASE = 40;
     private static final int DELTA = 1;
@@ -59,7 +60,7 @@ class RollingUpgradeTest {
     private volatile boolean isEnding;
 
     @ParameterizedTest
-    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8})
+    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8, OF_FORMAT_9})
     void failsNoRequestAndKeepsExactTotals(String revision, TestRun run) throws Exception {
         TestCluster cluster = startWithRules(run, OlderBuild.of(revision));
         inService = cluster.all();
@@ -71,7 +72,7 @@ class RollingUpgradeTest {
         Client deltas = client((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
         Client cumulatives = client((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
 
-        // These were added up before the upgrade, and are a level after it.
+        // These are added up before format 9, and are a level from then on.
         Client ofAHost = client(deltasInARow("system_cpu_time", start));
 
         for (ClusterNode node : cluster.all()) {
@@ -98,7 +99,8 @@ class RollingUpgradeTest {
         assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.count() % 256);
         assertThat(scrape.valueOf("delta_total")).isEqualTo(deltas.count());
         assertThat(scrape.valueOf("cumulative_total")).isEqualTo(cumulatives.count());
-        if (revision.equals(OF_FORMAT_8)) { // format 7 knows no processes, so the next one begins its level again
+        // Format 7 knows no processes, so the next one begins its level again.
+        if (!revision.equals(LAST_OF_FORMAT_7)) {
             assertThat(scrape.valueOf("system_cpu_time_total")).isEqualTo(ofAHost.count());
         }
         run.note("acknowledged requests of each client: "
@@ -106,7 +108,7 @@ class RollingUpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8})
+    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8, OF_FORMAT_9})
     void canGoBackUntilTheLastVoterAndThenNeedsNoWrite(String revision, TestRun run) throws Exception {
         Program older = OlderBuild.of(revision);
         TestCluster cluster = startWithRules(run, older);
