@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
- * Cuts Ratis off from the other members while this node has stepped aside. A leader of Ratis sends heartbeats although its disk hangs, and Ratis
+ * Self-fencing: cuts Ratis off from the other members while this node has stepped aside. A leader of Ratis sends heartbeats although its disk hangs, and Ratis
  * has no safe way to keep a node from being elected again. Lost messages are always safe in Raft, and losing them needs no lock and no disk.
  */
 final class Isolation implements ServerInterceptor {
