@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>Method: a copy of the script runs in a small checkout. Maven, apt and the fetching scripts are stubs.
  */
+@Tag("long")
 class TestScriptTest {
     private static final String TOOLS =
             "bash env dirname readlink sed grep awk paste find sort tr tee tail nice rm mkdir cat cp xargs flock";
