@@ -7,7 +7,7 @@ import dev.quorumgate.storage.folder.NodeId;
 import java.util.Optional;
 
 /**
- * This node's state, read once for each decision.
+ * This node's state, which stays the same throughout a decision.
  *
  * @param leaderTerm the term in which this node leads; 0 if it does not
  * @param recordedFormat the highest log format of the applied entries

@@ -29,6 +29,7 @@ public final class MemberReports {
         Optional<String> exitReason = Optional.empty();
         Optional<Long> silentSinceNanos = Optional.empty();
         long steadySinceNanos = now();
+        OptionalLong unansweredNanos = OptionalLong.empty();
         OptionalLong lateNanos = OptionalLong.empty();
         OptionalLong leaderlessNanos = OptionalLong.empty();
         boolean answers;
@@ -59,9 +60,10 @@ public final class MemberReports {
         }
     }
 
-    public synchronized void failed(NodeId member) {
+    public synchronized void failed(NodeId member, long askedNanos) {
         Row row = row(member);
         row.answers = false;
+        row.unansweredNanos = OptionalLong.of(askedNanos);
         row.steadySinceNanos = now();
         row.lateNanos = OptionalLong.of(now());
         row.silentSinceNanos = Optional.of(row.silentSinceNanos.orElse(now()));
@@ -106,6 +108,7 @@ public final class MemberReports {
                 isVoter,
                 now,
                 row.last,
+                row.unansweredNanos,
                 row.steadySinceNanos,
                 row.answers,
                 row.silentSinceNanos.map(since -> Duration.ofNanos(now - since)),

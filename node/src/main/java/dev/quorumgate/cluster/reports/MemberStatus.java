@@ -5,10 +5,12 @@ import dev.quorumgate.cluster.model.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What this node knows about another member at the time {@code nowNanos}. All nanoseconds are monotonic.
  *
+ * @param unansweredNanos when the last failed request was sent
  * @param steadySinceNanos when a request last failed, or else when the row was created
  * @param answers whether the latest request succeeded, which shows a working link
  * @param silence the time since it last reported that Raft was running, or else since the first request ended; empty before that
@@ -20,6 +22,7 @@ public record MemberStatus(
         boolean isVoter,
         long nowNanos,
         Optional<Answer> last,
+        OptionalLong unansweredNanos,
         long steadySinceNanos,
         boolean answers,
         Optional<Duration> silence,
@@ -48,9 +51,8 @@ public record MemberStatus(
         return last.filter(answer -> answer.askedNanos - nanos >= 0).map(Answer::report);
     }
 
-    /** Whether the latest request has failed, at the given time or later. */
     public boolean hasFailedSince(long nanos) {
-        return !answers && silence.isPresent() && steadySinceNanos - nanos >= 0;
+        return unansweredNanos.stream().anyMatch(asked -> asked - nanos >= 0);
     }
 
     /** Whether Raft has recently been running on the member. A member also responds while it starts. */

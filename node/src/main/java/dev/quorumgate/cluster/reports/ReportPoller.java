@@ -28,6 +28,7 @@ public final class ReportPoller {
     private final Clock clock;
     private final Executor thread;
     private boolean refusesPushes;
+    private long polledTerm;
 
     public ReportPoller(ClusterPeers peers, MemberReports reports, Listener listener, Clock clock, Executor thread) {
         this.peers = peers;
@@ -49,7 +50,8 @@ public final class ReportPoller {
         boolean refusedBefore = refusesPushes;
         refusesPushes = listener.update(local, others, fresh);
         // A changed refusal cannot wait: a voter with a full disk stops unless it knows that pushes are refused.
-        if (isPollDue || refusesPushes != refusedBefore) {
+        if (isPollDue || refusesPushes != refusedBefore || local.leaderTerm() != polledTerm) {
+            polledTerm = local.leaderTerm();
             others.forEach(other -> ask(other.member(), other.isVoter() ? local.leaderTerm() : 0));
         }
     }
@@ -61,7 +63,8 @@ public final class ReportPoller {
             Optional<MemberStatus.Answer> answer = Optional.ofNullable(report)
                     .map(each -> new MemberStatus.Answer(each, askedAt, askedNanos, reports.now()));
             // Recorded on this thread, because the poller's own may be waiting for Ratis.
-            answer.ifPresentOrElse(each -> reports.answered(member.id(), each), () -> reports.failed(member.id()));
+            answer.ifPresentOrElse(
+                    each -> reports.answered(member.id(), each), () -> reports.failed(member.id(), askedNanos));
             thread.execute(() -> update(false, answer));
         });
     }

@@ -26,6 +26,7 @@ class LeaderWatchTest {
     private final TestReports reports = new TestReports();
     private final LeaderWatch watch = new LeaderWatch(SELF, board, Duration.ofSeconds(1), reports::nanos);
     private Configuration members = SampleReport.MEMBERS;
+    private boolean isAside;
 
     @Test
     void aRunningMajorityWithoutALeaderIsUnhealthyUntilItHasOne() {
@@ -92,6 +93,15 @@ class LeaderWatchTest {
         assertThat(watch.unhealthyBecause()).isEmpty();
     }
 
+    @Test
+    void aNodeThatHasSteppedAsideNeedsNoLeader() {
+        isAside = true;
+
+        rounds(LONG, Optional.empty(), () -> {});
+
+        assertAllIsWell();
+    }
+
     private void answer(Role role) {
         reports.answer(SampleReport.of("n2").role(role));
     }
@@ -103,7 +113,7 @@ class LeaderWatchTest {
             long leaderTerm = leader.equals(Optional.of(SELF)) ? 7 : 0;
             NodeReport.Disk disk = SampleReport.of("n1").build().disk();
             watch.check(
-                    new LocalState(SELF, members, leader, leaderTerm, false, false, 0, TableRoom.UNLIMITED, disk),
+                    new LocalState(SELF, members, leader, leaderTerm, false, isAside, 0, TableRoom.UNLIMITED, disk),
                     reports.table.snapshot(members, SELF));
         }
     }

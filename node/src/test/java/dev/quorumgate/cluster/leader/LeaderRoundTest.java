@@ -73,6 +73,21 @@ class LeaderRoundTest {
     }
 
     @Test
+    void aFailedRequestFromBeforeItsTenureDoesNotEndTheWaitForANonVoter() {
+        peers.leads = false;
+        poll();
+        List<FakePeers.Request> earlier = peers.takePending();
+
+        nanos++;
+        peers.leads = true;
+        respond(earlier);
+
+        assertThat(peers.pending).as("a new tenure polls at once").hasSize(3);
+        respond(peers.takePending().subList(0, 2), n2, n3);
+        assertThat(admission.knowsEntryLimits()).isFalse();
+    }
+
+    @Test
     void waitsThreeSecondsForAVoterThatHasNotResponded() {
         rounds(4, n2, n4);
         assertThat(admission.knowsEntryLimits()).isFalse();
@@ -129,11 +144,12 @@ class LeaderRoundTest {
 
     @Test
     void aRemovedMemberLimitsNothing() {
-        rounds(1, n2, n3.heap(SMALL_HEAP).entryBytesMax(100).logFormatMax(8), n4);
+        rounds(1, n2, n3.heap(SMALL_HEAP).entryBytesMax(100).logFormatMax(8).impaired(), n4);
 
         peers.members = peers.members.without(SampleReport.member("n3"));
         poll();
 
+        assertThat(reports.lastProblem(NodeId.of("n3"))).isEmpty();
         assertThat(admission.refusesEntryBecause(ENTRY_BYTES)).isEmpty();
         assertThat(admission.tableRoom()).isEqualTo(roomIn(HEAP));
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);

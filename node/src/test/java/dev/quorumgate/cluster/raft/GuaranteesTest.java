@@ -86,7 +86,9 @@ class GuaranteesTest {
         cluster.stop(cluster.leader());
         cluster.start(lagging);
 
-        cluster.push();
+        assertThat(resultOf(cluster.pushTo(lagging)))
+                .as("a push during the election")
+                .isEqualTo(Outcome.ACCEPTED);
         assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
     }
 }

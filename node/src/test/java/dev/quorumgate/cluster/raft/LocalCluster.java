@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Closer;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
@@ -230,8 +231,8 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (RaftNode node : nodes.values()) {
-            node.close();
+        try (Closer closer = Closer.create()) {
+            nodes.values().forEach(closer::register);
         }
     }
 

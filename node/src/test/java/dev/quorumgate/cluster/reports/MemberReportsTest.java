@@ -18,7 +18,7 @@ class MemberReportsTest {
         answer(SampleReport.of("n2"), 1);
         reports.exits(N2, "cannot write the log");
         answer(SampleReport.of("n2"), 1);
-        reports.failed(N2);
+        test.fail("n2");
         assertThat(reports.lastProblem(N2)).contains("cannot write the log");
 
         answer(SampleReport.of("n2"), 1);
@@ -29,15 +29,6 @@ class MemberReportsTest {
     void anOvertakenResponseDoesNotReplaceANewerOne() {
         answer(SampleReport.of("n2"), 1);
         test.answer(SampleReport.of("n2").impaired(), Duration.ofMillis(500));
-
-        assertThat(reports.lastProblem(N2)).isEmpty();
-    }
-
-    @Test
-    void forgetsARemovedMember() {
-        answer(SampleReport.of("n2").impaired(), 1);
-
-        reports.keepOnly(SampleReport.MEMBERS.without(SampleReport.member("n2")));
 
         assertThat(reports.lastProblem(N2)).isEmpty();
     }

@@ -33,6 +33,10 @@ public final class TestReports {
                 report.self().id(), new MemberStatus.Answer(report, Instant.EPOCH, nanos - roundTrip.toNanos(), nanos));
     }
 
+    public void fail(String member) {
+        table.failed(NodeId.of(member), nanos);
+    }
+
     /** The rows of n2, n3 and n4. */
     public List<MemberStatus> rows() {
         return table.snapshot(SampleReport.MEMBERS, SELF);

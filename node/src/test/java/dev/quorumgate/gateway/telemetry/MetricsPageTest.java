@@ -137,7 +137,7 @@ class MetricsPageTest {
         metrics.showReplication(
                 () -> status(RaftStatus.Role.LEADER, Optional.of(TestServer.NODE)), () -> Optional.of(statistics));
         MemberReports reports = new MemberReports(() -> 0);
-        reports.failed(NodeId.of("n2"));
+        reports.failed(NodeId.of("n2"), 0);
         metrics.showContacts(
                 NodeId.of(TestServer.NODE), () -> status(RaftStatus.Role.FOLLOWER, Optional.empty()), reports);
     }

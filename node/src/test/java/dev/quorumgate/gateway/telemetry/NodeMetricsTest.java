@@ -15,7 +15,6 @@ import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -127,7 +126,7 @@ class NodeMetricsTest {
 
         for (int second = 0; second < 20; second++) {
             reports.answer(SampleReport.of("n2"), SampleReport.of("n4"));
-            reports.table.failed(NodeId.of("n3"));
+            reports.fail("n3");
             reports.advance(Duration.ofSeconds(1));
         }
         assertThat(values(silence)).isEqualTo(Map.of("n2", 0.0, "n3", 20.0, "n4", 0.0));
@@ -141,7 +140,7 @@ class NodeMetricsTest {
         reports.advance(Duration.ofSeconds(2));
         leader.set(Optional.empty());
         reports.answer(SampleReport.of("n2").role(RaftStatus.Role.NONE));
-        reports.table.failed(NodeId.of("n3"));
+        reports.fail("n3");
         assertThat(values(silence)).as("the next outage").isEqualTo(Map.of("n2", 2.0, "n3", 2.0, "n4", 0.0));
         assertThat(values(reachable)).containsExactly(Map.entry("", 1.0));
     }

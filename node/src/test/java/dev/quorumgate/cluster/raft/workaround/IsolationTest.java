@@ -2,13 +2,16 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.ELECTION_TIMEOUT;
 import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
+import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
+import dev.quorumgate.state.command.Outcome;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,11 +32,15 @@ class IsolationTest {
     @Test
     void aLeaderThatStepsAsideIsReplacedAndCatchesUpLater() throws Exception {
         Member former = cluster.leader();
+        Member follower = cluster.follower();
 
         cluster.stepAside(former);
 
+        assertThat(resultOf(cluster.pushTo(follower))).isEqualTo(Outcome.ACCEPTED);
         assertThat(cluster.leader()).isNotEqualTo(former);
-        cluster.push();
+        await("no entry reaches it")
+                .during(Duration.ofSeconds(1))
+                .until(() -> cluster.node(former).latest().byKey().size() < cluster.pushes());
         assertThatThrownBy(() -> cluster.readOf(former)).hasMessageContaining("has stepped aside");
 
         cluster.comeBack(former);

@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft.workaround;
 import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftProgress;
@@ -115,7 +116,9 @@ class RatisPortTest {
         assertAcknowledges(repeated, 1);
     }
 
-    private static void assertPending(CompletableFuture<?> reply) {
+    private void assertPending(CompletableFuture<?> reply) {
+        await("the first request has arrived")
+                .until(() -> cluster.node(follower).leader().isPresent());
         assertThatThrownBy(() -> reply.get(500, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
     }
 
