@@ -57,6 +57,7 @@ final class FormatConstants {
             "Permissions.SHOWN_MAX",
             "Reasons",
             // Used before a command is in the log, or by readers.
+            "BytesCache",
             "ExportCommands",
             "FreeNames",
             "PushCommands",
