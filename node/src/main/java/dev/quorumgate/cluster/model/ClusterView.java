@@ -103,7 +103,7 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
     }
 
     private boolean takesPart(NodeId id) {
-        return of(id).filter(report -> report.role() != RaftStatus.Role.NONE
+        return of(id).filter(report -> report.isRunning()
                         && !report.has(Alarm.Kind.IMPAIRED)
                         && report.appliedIndex() + LAG_MAX >= commitIndex())
                 .isPresent();

@@ -81,8 +81,7 @@ public final class MemberLine {
     }
 
     private Optional<String> problem() {
-        boolean isLeaderless =
-                report.role() != RaftStatus.Role.NONE && report.leader().isEmpty();
+        boolean isLeaderless = report.isRunning() && report.leader().isEmpty();
         return report.unreadyBecause().or(() -> isLeaderless ? Optional.of("no leader") : Optional.empty());
     }
 

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft.members;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
+import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -188,12 +188,12 @@ class RatisMembershipTest {
         Member fourth = cluster.newcomer("n4");
         cluster.change(cluster.members().adding(fourth));
         Configuration before = cluster.members();
-        Member nobody = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
+        Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
 
-        assertThatThrownBy(() -> cluster.change(before.adding(nobody)))
+        assertThatThrownBy(() -> cluster.change(before.adding(unreachable)))
                 .cause()
                 .isInstanceOf(SilentMemberException.class)
-                .hasMessageContaining("can the leader reach n9 at " + nobody.raftAddress());
+                .hasMessageContaining("can the leader reach n9 at " + unreachable.raftAddress());
 
         assertThat(cluster.members().all()).isEqualTo(before.all());
         cluster.push();
@@ -205,14 +205,12 @@ class RatisMembershipTest {
     @Test
     void endsAChangeWhoseNewMemberGetsNoEntries() throws Exception {
         Configuration before = cluster.members();
-        Member nobody = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
+        Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
         CompletableFuture<Long> changed =
-                cluster.node(cluster.leader()).change(before, before.adding(nobody), "test", progress -> {});
-        await().until(() -> endSender(cluster.node(cluster.leader()), nobody.id()));
+                cluster.node(cluster.leader()).change(before, before.adding(unreachable), "test", progress -> {});
+        await().until(() -> endSender(cluster.node(cluster.leader()), unreachable.id()));
 
-        assertThatThrownBy(() -> changed.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                .cause()
-                .isInstanceOf(NotLeaderException.class);
+        assertThatThrownBy(() -> resultOf(changed)).cause().isInstanceOf(NotLeaderException.class);
         cluster.change(cluster.members().adding(cluster.newcomer("n4")));
     }
 
@@ -266,9 +264,8 @@ class RatisMembershipTest {
         Member fourth = cluster.newcomer("n4");
         cluster.change(before.adding(fourth));
 
-        assertThatThrownBy(() -> cluster.node(cluster.leader())
-                        .change(before, before.adding(cluster.newcomer("n5")), "test", progress -> {})
-                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(() -> resultOf(cluster.node(cluster.leader())
+                        .change(before, before.adding(cluster.newcomer("n5")), "test", progress -> {})))
                 .cause()
                 .isInstanceOf(ChangeUnderWayException.class);
         assertThat(cluster.members().nonVoters()).containsExactly(fourth);
@@ -308,9 +305,7 @@ class RatisMembershipTest {
     void transfersLeadershipToTheNamedMember() throws Exception {
         NodeId heir = cluster.follower().id();
 
-        Member leader = cluster.node(cluster.leader())
-                .transferLeadership(heir, Duration.ofSeconds(5))
-                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        Member leader = resultOf(cluster.node(cluster.leader()).transferLeadership(heir, Duration.ofSeconds(5)));
 
         assertThat(leader.id()).isEqualTo(heir);
         cluster.push();
@@ -321,7 +316,7 @@ class RatisMembershipTest {
         RaftNode leader = cluster.node(cluster.leader());
         Member gone = cluster.follower();
         long last = leader.status().orElseThrow().appliedIndex();
-        await().until(() -> cluster.node(gone).status().orElseThrow().appliedIndex() >= last);
+        await().until(() -> cluster.statusOf(gone).appliedIndex() >= last);
         cluster.stop(gone);
         // Without a thread of its own, the request to the member fails before Ratis looks at it. Otherwise that is a
         // race.
@@ -333,8 +328,7 @@ class RatisMembershipTest {
         CompletableFuture<Member> transfer = leader.transferLeadership(gone.id(), Duration.ofSeconds(1));
         executor.set(ratis, usual);
 
-        assertThatThrownBy(() -> transfer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                .hasMessageContaining("COMPLETED_EXCEPTIONALLY");
+        assertThatThrownBy(() -> resultOf(transfer)).hasMessageContaining("COMPLETED_EXCEPTIONALLY");
         cluster.push();
     }
 

@@ -43,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
  * the test sends it the requests of a leader.
  */
 @Tag("slow")
-@SuppressWarnings("try") // a log hangs for the duration of its block
 class RatisPortTest {
     @AutoClose
     private LocalCluster cluster;
@@ -82,38 +81,32 @@ class RatisPortTest {
 
     @Test
     void acknowledgesRepeatedEntriesOnlyWhenTheyAreOnDisk() throws Exception {
-        CompletableFuture<AppendEntriesReplyProto> repeated;
-        try (HungLog hung = new HungLog(cluster, follower)) {
-            assertPending(send(entries(1, 2)));
-            repeated = send(entries(1, 2));
-            assertPending(repeated);
-        }
-        assertAcknowledges(repeated, 1);
+        assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 2)), 1);
     }
 
     /** With composed appends, Ratis drops a request that begins at the same index as one that it is still writing. */
     @Test
     void storesAllOfARequestThatOverlapsAPendingOne() throws Exception {
-        CompletableFuture<AppendEntriesReplyProto> longer;
-        try (HungLog hung = new HungLog(cluster, follower)) {
-            assertPending(send(entries(1, 2)));
-            longer = send(entries(1, 4));
-            assertPending(longer);
-        }
-        assertAcknowledges(longer, 3);
+        assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 4)), 3);
     }
 
     @Test
     void doesNotCountTheEntriesOfAFormerLeaderAsTheirReplacements() throws Exception {
         assertAcknowledges(send(entries(1, 3)), 2);
 
-        CompletableFuture<AppendEntriesReplyProto> repeated;
+        assertAcknowledges(sendWhileTheLogHangs(entries(2, 2), entries(2, 2)), 1);
+    }
+
+    /** Checks that neither request is acknowledged meanwhile, and returns the reply to the second one. */
+    @SuppressWarnings("try") // the log hangs for the duration of the block
+    private CompletableFuture<AppendEntriesReplyProto> sendWhileTheLogHangs(
+            AppendEntriesRequestProto.Builder first, AppendEntriesRequestProto.Builder second) throws Exception {
         try (HungLog hung = new HungLog(cluster, follower)) {
-            assertPending(send(entries(2, 2)));
-            repeated = send(entries(2, 2));
-            assertPending(repeated);
+            assertPending(send(first));
+            CompletableFuture<AppendEntriesReplyProto> reply = send(second);
+            assertPending(reply);
+            return reply;
         }
-        assertAcknowledges(repeated, 1);
     }
 
     private void assertPending(CompletableFuture<?> reply) {
