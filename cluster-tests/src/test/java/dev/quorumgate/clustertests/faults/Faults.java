@@ -62,6 +62,7 @@ final class Faults {
         LOST_DISK,
         HANGING_DISK,
         SLOW_DISK,
+        UNEQUAL_DISKS,
         IO_ERRORS,
         NO_DNS,
         EXCHANGED_ADDRESSES,
@@ -81,7 +82,7 @@ final class Faults {
 
         /** Whether the node can still take pushes. */
         boolean leavesAMajority() {
-            return EnumSet.of(CUT_LINK, SLOW_MACHINE, SLOW_LINK, LARGE_PUSHES, LARGE_EXPIRY)
+            return EnumSet.of(CUT_LINK, UNEQUAL_DISKS, SLOW_MACHINE, SLOW_LINK, LARGE_PUSHES, LARGE_EXPIRY)
                     .contains(this);
         }
     }
@@ -159,6 +160,7 @@ final class Faults {
             case LOST_DISK -> loseDisk(victim);
             case HANGING_DISK -> sickenDisk(victim, () -> faultyDisks.hang(victim));
             case SLOW_DISK -> sickenDisk(victim, () -> faultyDisks.slowDown(victim, SLOW_SYNC));
+            case UNEQUAL_DISKS -> slowDownAllDisks(victim);
             case IO_ERRORS -> sickenDisk(victim, () -> faultyDisks.fail(victim));
             case NO_DNS -> killWithoutNames(victim);
             case EXCHANGED_ADDRESSES -> exchangeAddresses(victim);
@@ -180,6 +182,18 @@ final class Faults {
             faultyDisks.heal(victim);
             restartUntilReady(List.of(victim));
         };
+    }
+
+    /** As on overloaded shared storage. No push may fail. The fault ends here, because the usual number of pushes would take minutes. */
+    private Step slowDownAllDisks(ClusterNode victim) throws Exception {
+        for (ClusterNode node : cluster.all()) {
+            faultyDisks.slowDown(node, Duration.ofMillis(node.equals(victim) ? 1500 : 300 + random.nextInt(600)));
+        }
+        Waiting.until(Instant.now().plus(NOTICED));
+        for (ClusterNode node : cluster.all()) {
+            faultyDisks.heal(node);
+        }
+        return () -> {};
     }
 
     private Step killWithoutNames(ClusterNode victim) throws Exception {

@@ -8,6 +8,7 @@ import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.FaultyBuild;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -24,7 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Three members with names and mutual TLS behind the shipped HAProxy. Each can be given any {@link Sickness}. */
+/** Three members with names and mutual TLS behind the shipped HAProxy. Each can be given any {@link Sickness} or {@link Degradation}. */
 final class SickCluster {
     private static final Duration SLOW_SYNC = Duration.ofSeconds(2);
     /** Long enough for the node to load the certificate while it is valid. */
@@ -55,7 +56,10 @@ final class SickCluster {
         names = new NamedNetwork(run, network);
         disks = FaultyDisks.create(run);
         certificates = Certificates.make(run.folder("tls"), OPERATOR);
-        TestCluster.Builder builder = run.cluster().network(names).program(FaultyBuild.with(run, STICKS));
+        String revision = System.getProperty("sick.build", "");
+        TestCluster.Builder builder = run.cluster()
+                .network(names)
+                .program(revision.isEmpty() ? FaultyBuild.with(run, STICKS) : OlderBuild.of(revision));
         for (String node : List.of("n1", "n2", "n3")) {
             builder.prefixOf(node, disks.prefix(node))
                     .flagsOf(
@@ -98,6 +102,16 @@ final class SickCluster {
         Waiting.until(
                 "HAProxy uses all nodes",
                 () -> balancer.metrics().scrape().text().contains("haproxy_backend_active_servers{proxy=\"ready\"} 3"));
+    }
+
+    /** An impairment outlasts its cause, and would carry over into the next row. */
+    void awaitNoImpairment() {
+        for (ClusterNode node : cluster.all()) {
+            Waiting.until(
+                    node + " is not impaired",
+                    () -> node.gateway().nodeMetrics().samples().entrySet().stream()
+                            .noneMatch(sample -> sample.getKey().contains("impaired") && sample.getValue() > 0));
+        }
     }
 
     /** A member that no sickness of the victim touches. */
@@ -154,13 +168,34 @@ final class SickCluster {
             }
             case NO_WAY_IN -> drop(victim, "tcp dport " + ports);
             case NO_WAY_OUT -> dropFrom(victim, "tcp dport " + ports);
-            case PACKET_LOSS -> dropBothWays(victim, "numgen random mod 100 < 20");
             case NO_DESCRIPTORS -> takeDescriptors(victim);
             case BROKEN_WEB_CONFIG -> {
                 Files.writeString(webConfig(victim.name()), WEB_CONFIG.replace("server", "sever"));
                 yield () -> Files.writeString(webConfig(victim.name()), WEB_CONFIG);
             }
             case EXPIRED_CERTIFICATE -> expireCertificate(victim);
+        };
+    }
+
+    /** @param nodes in the order of {@link Degradation.Place} */
+    Faults.Step begin(Degradation fault, List<ClusterNode> nodes) throws Exception {
+        List<ClusterNode> lossy =
+                fault.lossy().stream().map(place -> nodes.get(place.ordinal())).toList();
+        for (ClusterNode node : nodes) {
+            disks.slowDown(node, Duration.ofMillis(fault.syncMillis().get(nodes.indexOf(node))));
+            for (ClusterNode sender : lossy.contains(node) ? cluster.except(node) : lossy) {
+                network.drop(
+                        node,
+                        "ip saddr %s numgen random mod 100 < %d".formatted(names.address(sender), fault.lossPercent()));
+            }
+        }
+        return () -> {
+            for (ClusterNode node : nodes) {
+                disks.heal(node);
+                if (!lossy.isEmpty()) {
+                    network.stopDropping(node);
+                }
+            }
         };
     }
 
@@ -178,15 +213,6 @@ final class SickCluster {
             for (ClusterNode other : cluster.except(victim)) {
                 network.stopDropping(other);
             }
-        };
-    }
-
-    private Faults.Step dropBothWays(ClusterNode victim, String match) throws Exception {
-        Faults.Step healIn = drop(victim, match);
-        Faults.Step healOut = dropFrom(victim, match);
-        return () -> {
-            healIn.take();
-            healOut.take();
         };
     }
 

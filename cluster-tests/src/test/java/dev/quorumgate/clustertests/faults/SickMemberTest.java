@@ -1,20 +1,27 @@
 package dev.quorumgate.clustertests.faults;
 
+import static dev.quorumgate.clustertests.faults.Degradation.fsync;
+import static dev.quorumgate.clustertests.faults.Degradation.loss;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.faults.Degradation.Place;
 import dev.quorumgate.clustertests.harness.ClassArchive;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
+import dev.quorumgate.clustertests.history.TimedPushes;
 import dev.quorumgate.clustertests.history.Timeline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
@@ -23,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +41,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>Method: each {@link Sickness} goes to the leader and to a follower, under pushes and scrapes through HAProxy. The tests share
  * a cluster until one fails. {@code -Dsick.only=REGEX} selects rows by a part of their name, such as {@code HANGING_DISK on the LEADER}.
+ *
+ * <p>A {@link Degradation} is milder, and stepping aside must not make it worse. HAProxy and each surviving node get one push a second.
+ * {@code -Dsick.build=REVISION} runs these rows on an earlier release.
  */
 @Tag("long")
 @ClusterTest
@@ -63,13 +74,88 @@ class SickMemberTest {
     }
 
     static Stream<Row> rows() {
-        Pattern only = Pattern.compile(System.getProperty("sick.only", ""));
         return Stream.of(Sickness.values())
                 .flatMap(sickness -> Stream.of(Role.values()).map(role -> new Row(sickness, role)))
-                .filter(row -> only.matcher(row.toString()).find());
+                .filter(SickMemberTest::isSelected);
     }
 
-    @ParameterizedTest(name = "{0}")
+    static Stream<Degradation> degradations() {
+        return Stream.of(
+                        fsync(300, 300, 300),
+                        fsync(1500, 1500, 1500),
+                        fsync(4000, 4000, 4000),
+                        fsync(600, 0, 0),
+                        fsync(1500, 0, 0),
+                        fsync(4000, 0, 0),
+                        fsync(1500, 600, 600),
+                        fsync(4000, 300, 300),
+                        fsync(4000, 600, 600),
+                        fsync(0, 4000, 0),
+                        fsync(600, 600, 600).thenKill(Place.OTHER),
+                        fsync(1500, 0, 0).thenKill(Place.OTHER),
+                        fsync(0, 1500, 0).thenKill(Place.OTHER),
+                        fsync(0, 4000, 0).thenKill(Place.OTHER),
+                        fsync(0, 300, 0).thenKill(Place.LEADER),
+                        loss(1, Place.values()),
+                        loss(5, Place.LEADER),
+                        loss(5, Place.FOLLOWER),
+                        loss(20, Place.LEADER),
+                        loss(20, Place.FOLLOWER),
+                        loss(5, Place.FOLLOWER).thenKill(Place.OTHER),
+                        loss(5, Place.values()).thenKill(Place.LEADER))
+                .filter(SickMemberTest::isSelected);
+    }
+
+    private static boolean isSelected(Object row) {
+        return Pattern.compile(System.getProperty("sick.only", ""))
+                .matcher(row.toString())
+                .find();
+    }
+
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("degradations")
+    void aDegradedClusterKeepsServing(Degradation fault, TestRun run) throws Exception {
+        SickCluster cluster = healthyCluster(run);
+        List<ClusterNode> nodes = new ArrayList<>(cluster.nodes().followers());
+        nodes.add(0, cluster.nodes().leader());
+        String row = "row" + ++loads + "-";
+        List<TimedPushes> targets = Stream.concat(
+                        Stream.of(new TimedPushes(row + "HAProxy", cluster.balancer())),
+                        Stream.of(Place.values())
+                                .filter(place -> !fault.dying().equals(Optional.of(place)))
+                                .map(place -> new TimedPushes(
+                                        row + place, nodes.get(place.ordinal()).gateway())))
+                .toList();
+
+        Faults.Step heal = cluster.begin(fault, nodes);
+        run.note(nodes + " are degraded since " + Instant.now());
+        if (fault.dying().isPresent()) {
+            pushEachSecond(targets, PROMISED);
+            nodes.get(fault.dying().get().ordinal()).kill();
+        }
+        pushEachSecond(targets, PROMISED.multipliedBy(2));
+        run.note(fault + ": " + targets.stream().map(TimedPushes::awaitSummary).toList());
+        heal.take();
+        cluster.nodes().startAll();
+        cluster.nodes().awaitAllReady();
+
+        Exposition stored = Exposition.parse(cluster.nodes().awaitEqualStates().text());
+        for (TimedPushes target : targets) {
+            assertThat(stored.samples().keySet()).containsAll(target.awaitAcknowledged());
+            assertThat(target.awaitFailures()).as(target.awaitSummary()).isLessThanOrEqualTo(fault.failuresMax());
+        }
+        passed = true;
+    }
+
+    private static void pushEachSecond(List<TimedPushes> targets, Duration time) {
+        Instant begun = Instant.now();
+        for (int second = 1; second <= time.toSeconds(); second++) {
+            targets.forEach(TimedPushes::send);
+            Waiting.until(begun.plusSeconds(second));
+        }
+    }
+
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("rows")
     void theOthersGoOn(Row row, TestRun run) throws Exception {
         SickCluster cluster = healthyCluster(run);
@@ -153,6 +239,23 @@ class SickMemberTest {
         passed = true;
     }
 
+    @Test
+    void doctorNamesTheDisksIfTheyAreTooSlowForAnElection(TestRun run) throws Exception {
+        SickCluster cluster = healthyCluster(run);
+        ClusterNode leader = cluster.nodes().leader();
+        Faults.Step heal = cluster.begin(fsync(600, 600, 600), cluster.nodes().all());
+
+        leader.kill();
+
+        assertThat(awaitFinding(cluster, leader, ".*NO_LEADER.*").toString())
+                .contains("elections fail because disks are slow", "--raft.election-timeout=3s")
+                .doesNotContain("recover plan");
+        heal.take();
+        leader.start();
+        cluster.nodes().awaitAllReady();
+        passed = true;
+    }
+
     @AfterEach
     void endTheClusterOfAFailedTest() {
         if (!passed) {
@@ -178,6 +281,7 @@ class SickMemberTest {
         }
         run.note("the logs of the nodes are in ../cluster-" + clusters);
         shared.awaitAllInTheBalancer();
+        shared.awaitNoImpairment();
         return shared;
     }
 

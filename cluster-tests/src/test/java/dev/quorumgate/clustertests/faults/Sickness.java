@@ -13,7 +13,6 @@ enum Sickness {
     NO_WAY_IN("cannot reach"),
     /** The connections of the victim are dropped, while those to it work. */
     NO_WAY_OUT("no connection"),
-    PACKET_LOSS("loses packets"),
     NO_DESCRIPTORS("Too many open files"),
     BROKEN_WEB_CONFIG("BAD_CONFIG"),
     EXPIRED_CERTIFICATE("expired");

@@ -109,6 +109,8 @@ public final class NodeReporter {
                 .addAllUnreachable(node.participation().unreachable().stream()
                         .map(NodeId::toString)
                         .toList())
+                .setSyncMillis(node.participation().syncLatency().toMillis())
+                .setElectionTimeoutMillis(node.settings().electionTimeout().toMillis())
                 .setTakingOver(readiness.isTakingOver())
                 .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())

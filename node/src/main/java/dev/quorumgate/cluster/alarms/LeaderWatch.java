@@ -98,7 +98,7 @@ public final class LeaderWatch {
                 .count();
         boolean isMajorityRunning = voters - down >= QuorumSafety.majorityOf(voters);
         String detail = isMajorityRunning
-                ? "this node has no leader, although a majority of the voters is running; check the free disk space, the"
+                ? "this node has no leader, although a majority of the voters is running; check disk space and latency, the"
                         + " logs, and the network between the nodes"
                 : "this node has no leader, and reaches no majority of the voters; start the missing members, or check the"
                         + " network between the nodes";

@@ -24,6 +24,7 @@ final class DiskProbe implements Closeable {
     private final OwnerThread thread = new OwnerThread("disk-probe");
     private volatile boolean isWriting;
     private volatile Optional<String> failure = Optional.empty();
+    private volatile long latencyNanos;
     private long ticksSinceStart;
     private long ticksOfThisWrite;
     private long ticksOfLastWrite;
@@ -45,12 +46,18 @@ final class DiskProbe implements Closeable {
         return Duration.ofMillis(Math.max(ticksOfLastWrite, ticksOfThisWrite) * Ticks.MILLIS);
     }
 
+    /** The time of a write. It rises at once and falls gradually, so one fast write does not make an erratic disk look fast. */
+    Duration latency() {
+        return Duration.ofNanos(latencyNanos);
+    }
+
     /** Returns why the last write has failed. */
     Optional<String> failure() {
         return failure;
     }
 
     private void write(Path folder) {
+        long begun = System.nanoTime();
         try (FileChannel file =
                 FileChannel.open(folder.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(1));
@@ -61,6 +68,9 @@ final class DiskProbe implements Closeable {
                     ? Optional.empty()
                     : Optional.of("it cannot write to '" + folder + "': " + FileFailure.describe(e));
         } finally {
+            long took = System.nanoTime() - begun;
+            long before = latencyNanos;
+            latencyNanos = Math.max(took, (before + took) / 2);
             isWriting = false;
         }
     }

@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks four times a second whether this node can do its part, and sets its {@link Participation}. The cluster survives a dead member, so a
- * member that only half works acts like one.
+ * Checks four times a second whether this node can do its part, and sets its {@link Participation}.
  */
 public final class HealthWatch implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(HealthWatch.class);
@@ -41,10 +40,11 @@ public final class HealthWatch implements Closeable {
     private final Stall writing = new Stall();
     private final Stall applying = new Stall();
     private final LinkWatch links;
+    private final FailoverRule failover;
     private final StepAsideRule rule = new StepAsideRule();
     private final OwnerThread thread = new OwnerThread("health-watch");
 
-    /** Asks Ratis and writes log lines. Both may wait for the disk, which must not stop the watch. */
+    /** Ratis may wait for the disk, which must not stop the watch. */
     private final OwnerThread reporter = new OwnerThread("health-report");
 
     private volatile Optional<RaftProgress> latest = Optional.empty();
@@ -59,6 +59,8 @@ public final class HealthWatch implements Closeable {
         this.certificateEnd = certificateEnd;
         this.links = new LinkWatch(node.id(), LinkProbe::new);
         this.reports = reports;
+        this.failover = new FailoverRule(
+                node.settings().electionTimeout(), node.settings().pushTimeout());
     }
 
     public HealthWatch start() {
@@ -78,16 +80,17 @@ public final class HealthWatch implements Closeable {
         Duration ofProbe = isProbing ? disk.tick(progress.awaitedStore().orElse(progress.folder())) : Duration.ZERO;
         Duration ofLog = writing.tick(progress.written());
         Duration diskWait = Collections.max(List.of(ofProbe, ofLog, writing.lastStep()));
-        Optional<Impairment> ofLinks = links.tick(others, members.voters().size());
-        Duration applyWait = applying.tick(progress.applied());
-        rule.tick(
-                ownFault(progress, diskWait, applyWait)
-                        .or(this::expiredCertificate)
-                        .or(() -> ofLinks),
-                others,
-                members.voters().size());
+        int voters = members.voters().size();
+        Optional<Impairment> ofLinks = links.tick(others, voters);
+        Optional<Impairment> fault = ownFault(progress, applying.tick(progress.applied()))
+                .or(this::expiredCertificate)
+                .or(() -> ofLinks);
+        Duration sync = Collections.max(List.of(diskWait, disk.latency()));
+        boolean mustLead = node.leads() && !failover.isWorthIt(sync, fault.isPresent(), others, voters);
+        rule.tick(slowDisk(diskWait).or(() -> fault), mustLead, others, voters);
 
-        Participation now = new Participation(rule.impairment(), rule.isAside(), links.unreachable(others), diskWait);
+        Participation now = new Participation(
+                rule.impairment(), rule.isAside(), links.unreachable(others), diskWait, disk.latency());
         node.setParticipation(now);
         lasting = rule.isLasting() ? now : Participation.FULL;
     }
@@ -96,11 +99,14 @@ public final class HealthWatch implements Closeable {
         return applyWait.compareTo(progress.awaitedStore().isPresent() ? STORE_WAIT_MAX : APPLY_MAX) >= 0;
     }
 
-    private Optional<Impairment> ownFault(RaftProgress progress, Duration diskWait, Duration applyWait) {
-        if (diskWait.compareTo(WRITE_MAX) >= 0) {
-            return Optional.of(Impairment.forwardingPushes(
-                    "its disk takes " + diskWait.toSeconds() + " s or more to confirm a write"));
-        }
+    private static Optional<Impairment> slowDisk(Duration diskWait) {
+        return diskWait.compareTo(WRITE_MAX) < 0
+                ? Optional.empty()
+                : Optional.of(Impairment.forwardingPushes(
+                        "its disk takes " + diskWait.toSeconds() + " s or more to confirm a write"));
+    }
+
+    private Optional<Impairment> ownFault(RaftProgress progress, Duration applyWait) {
         if (isStuck(progress, applyWait)) {
             return Optional.of(
                     Impairment.forwardingPushes("it has applied no log entry for " + applyWait.toSeconds() + " s"));
@@ -125,7 +131,7 @@ public final class HealthWatch implements Closeable {
                     now.cause().orElseThrow()
                             + (now.isAside()
                                     ? "; it has stepped aside, and returns by itself when the cause ends"
-                                    : "; it stays in service, because there is no healthy majority without it"));
+                                    : "; it stays in service, because stepping aside could make things worse"));
         } else {
             board.clear(Alarm.Kind.IMPAIRED, self);
         }

@@ -9,40 +9,36 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Tests the link to a member with TCP handshakes. The kernel answers those, so a busy member is not taken for a bad link, as it would be with
  * requests. For one thread.
  */
 class LinkProbe implements Closeable {
-    /** TCP repeats a lost handshake after one second, so the verdict must come earlier. */
     private static final int WAIT_TICKS = 3;
-
-    private static final int HANDSHAKES_AFTER_A_LOSS = 5;
+    private static final int LOSSES_OF_A_CUT = 4;
 
     private final String address;
-    private final Deque<List<SocketChannel>> byTick = new ArrayDeque<>();
-    private final LossWindow window = new LossWindow();
+    private final Deque<Optional<SocketChannel>> byTick = new ArrayDeque<>();
+    private long lostInARow;
 
     LinkProbe(String address) {
         this.address = address;
     }
 
-    LossWindow window() {
-        return window;
+    boolean isCut() {
+        return lostInARow >= LOSSES_OF_A_CUT;
     }
 
-    /** A link that gives no reason for doubt gets no handshakes. */
-    void tick(boolean isSuspect) {
+    /** A member that responds to requests gets no handshakes. */
+    void tick(boolean responds) {
         if (byTick.size() == WAIT_TICKS) {
-            byTick.remove().forEach(socket -> window.add(!finish(socket)));
+            byTick.remove().ifPresent(socket -> lostInARow = finish(socket) ? 0 : lostInARow + 1);
         }
-        int count = window.gaps() > 0 ? HANDSHAKES_AFTER_A_LOSS : isSuspect ? 1 : 0;
-        byTick.add(Stream.generate(this::begin)
-                .limit(count)
-                .flatMap(Optional::stream)
-                .toList());
+        if (responds) {
+            lostInARow = 0;
+        }
+        byTick.add(responds ? Optional.empty() : begin());
     }
 
     private Optional<SocketChannel> begin() {
@@ -79,6 +75,6 @@ class LinkProbe implements Closeable {
 
     @Override
     public void close() {
-        byTick.forEach(sockets -> sockets.forEach(LinkProbe::finish));
+        byTick.forEach(socket -> socket.ifPresent(LinkProbe::finish));
     }
 }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Watches the links to the other members. A link has two ends, so this node is at fault only if its good links make no majority. For one thread. */
@@ -34,18 +33,19 @@ final class LinkWatch implements Closeable {
             }
         });
         probes.keySet().retainAll(members);
-        boolean hasLosses =
-                others.stream().anyMatch(other -> probe(other).window().gaps() > 0);
-        others.forEach(other -> probe(other).tick(hasLosses || other.isSuspect()));
-        return tooMany(others, voters, other -> probe(other).window().isLossy())
-                .map(names -> Impairment.refusingPushes("it loses packets on its links to " + names))
-                .or(() -> tooMany(others, voters, this::cannotReachThisNode)
-                        .map(names -> Impairment.forwardingPushes(names + " cannot reach its admin port")));
+        others.forEach(other -> probe(other).tick(other.answers()));
+        List<String> cut = others.stream()
+                .filter(other -> other.isVoter() && cannotReachThisNode(other))
+                .map(voter -> voter.member().name())
+                .toList();
+        return cut.isEmpty() || voters - cut.size() >= QuorumSafety.majorityOf(voters)
+                ? Optional.empty()
+                : Optional.of(Impairment.forwardingPushes(String.join(" and ", cut) + " cannot reach its admin port"));
     }
 
     Set<NodeId> unreachable(List<MemberStatus> others) {
         return others.stream()
-                .filter(other -> probe(other).window().isCut() && !other.answers())
+                .filter(other -> probe(other).isCut())
                 .map(other -> other.member().id())
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -54,17 +54,6 @@ final class LinkWatch implements Closeable {
     private boolean cannotReachThisNode(MemberStatus other) {
         return other.nowNanos() - other.steadySinceNanos() > MemberStatus.RECENT.toNanos()
                 && other.recent().filter(report -> report.cannotReach(self)).isPresent();
-    }
-
-    /** Names the voters with a bad link, if the remaining ones are no majority. */
-    private static Optional<String> tooMany(List<MemberStatus> others, int voters, Predicate<MemberStatus> isBad) {
-        List<String> bad = others.stream()
-                .filter(isBad.and(MemberStatus::isVoter))
-                .map(voter -> voter.member().name())
-                .toList();
-        return bad.isEmpty() || voters - bad.size() >= QuorumSafety.majorityOf(voters)
-                ? Optional.empty()
-                : Optional.of(String.join(" and ", bad));
     }
 
     private LinkProbe probe(MemberStatus other) {

@@ -6,7 +6,6 @@ import dev.quorumgate.cluster.model.Participation.Impairment;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.reports.MemberStatus;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -19,40 +18,43 @@ final class StepAsideRule {
 
     private static final int RECOVERY_TICKS = 3 * Ticks.PER_SECOND;
 
+    /** Hiccups are reported once they have taken more than a fifth of the time for a while. */
+    private static final int BAD_TICK_WEIGHT = 4;
+
+    private static final int FREQUENT_SCORE = 30 * Ticks.PER_SECOND;
+
     /** After the others could not elect a leader. Each further attempt may cost another outage. */
     private static final int PAUSE_TICKS = 600 * Ticks.PER_SECOND;
-
-    /** A node with bad links misses many reports. */
-    private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(15);
 
     private Optional<Impairment> impairment = Optional.empty();
     private long badTicks;
     private long goodTicks;
     private long pauseTicks;
+    private int score;
     private boolean isLasting;
     private boolean isAside;
 
-    void tick(Optional<Impairment> found, List<MemberStatus> others, int voters) {
+    /** @param mustLead whether this node leads, and the {@link FailoverRule} advises against an election */
+    void tick(Optional<Impairment> found, boolean mustLead, List<MemberStatus> others, int voters) {
         badTicks = found.isPresent() ? badTicks + 1 : 0;
         goodTicks = found.isPresent() ? 0 : goodTicks + 1;
         if (found.isPresent() || goodTicks >= RECOVERY_TICKS) {
             impairment = found;
         }
-        isLasting = impairment.isPresent() && (isLasting || badTicks > GRACE_TICKS);
+        score = found.isPresent() ? Math.min(2 * FREQUENT_SCORE, score + BAD_TICK_WEIGHT) : Math.max(0, score - 1);
+        isLasting = impairment.isPresent() && (isLasting || badTicks > GRACE_TICKS || score > FREQUENT_SCORE);
         pauseTicks = isLasting ? Math.max(0, pauseTicks - 1) : 0;
         if (!isAside) {
             isAside = badTicks > GRACE_TICKS
                     && pauseTicks == 0
+                    && !mustLead
                     && areMajority(
-                            others,
-                            voters,
-                            MemberStatus.RECENT,
-                            report -> report.impairedBecause().isEmpty());
+                            others, voters, report -> report.impairedBecause().isEmpty());
         } else if (cannotElect(others)) {
             isAside = false;
             pauseTicks = PAUSE_TICKS;
         } else {
-            isAside = isLasting && !isNeeded(others, voters);
+            isAside = isLasting && areMajority(others, voters, report -> !report.has(Alarm.Kind.IMPAIRED));
         }
     }
 
@@ -61,7 +63,7 @@ final class StepAsideRule {
         return impairment;
     }
 
-    /** Whether the impairment is more than a hiccup. */
+    /** Whether the impairment is more than an occasional hiccup. */
     boolean isLasting() {
         return isLasting;
     }
@@ -70,26 +72,15 @@ final class StepAsideRule {
         return isAside;
     }
 
-    private static boolean isNeeded(List<MemberStatus> others, int voters) {
-        boolean areLed = ofVoters(others, MemberStatus.RECENT)
-                .allMatch(report -> report.leader().isPresent());
-        return !areMajority(
-                others,
-                voters,
-                areLed ? REPORT_AGE_MAX : MemberStatus.RECENT,
-                report -> !report.has(Alarm.Kind.IMPAIRED));
-    }
-
     /** The others may look healthy and still need this node, for example if a Raft port is blocked between them. */
     private static boolean cannotElect(List<MemberStatus> others) {
-        return ofVoters(others, MemberStatus.RECENT).anyMatch(report -> report.has(Alarm.Kind.NO_LEADER))
-                && ofVoters(others, MemberStatus.RECENT).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
+        return ofVoters(others).anyMatch(report -> report.has(Alarm.Kind.NO_LEADER))
+                && ofVoters(others).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
     }
 
     /** Whether one of the other voters reaches a majority of healthy ones. */
-    private static boolean areMajority(
-            List<MemberStatus> others, int voters, Duration ageMax, Predicate<NodeReport> isWell) {
-        List<NodeReport> healthy = ofVoters(others, ageMax)
+    private static boolean areMajority(List<MemberStatus> others, int voters, Predicate<NodeReport> isWell) {
+        List<NodeReport> healthy = ofVoters(others)
                 .filter(isWell)
                 .filter(report -> report.isRunning() && !report.mayStop() && !report.has(Alarm.Kind.NOSPACE))
                 .toList();
@@ -100,7 +91,10 @@ final class StepAsideRule {
                         >= QuorumSafety.majorityOf(voters));
     }
 
-    private static Stream<NodeReport> ofVoters(List<MemberStatus> others, Duration ageMax) {
-        return others.stream().filter(MemberStatus::isVoter).flatMap(voter -> voter.within(ageMax).stream());
+    /** A voter stops counting with its first missed response, because an election may then need this node. */
+    static Stream<NodeReport> ofVoters(List<MemberStatus> others) {
+        return others.stream()
+                .filter(other -> other.isVoter() && other.answers())
+                .flatMap(voter -> voter.recent().stream());
     }
 }

@@ -5,6 +5,7 @@ import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -106,6 +107,11 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /** Why the node cannot do its part; empty if it can. */
     public Optional<String> impairedBecause() {
         return text(message.getImpairedBecause());
+    }
+
+    /** How long the node needs to store a vote: it syncs a file, and then its directory. */
+    public Duration voteTime() {
+        return Duration.ofMillis(2 * message.getSyncMillis());
     }
 
     public boolean cannotReach(NodeId member) {

@@ -9,13 +9,19 @@ import java.util.Set;
  * Whether this node can do its part, and whether it has stepped aside because it cannot.
  *
  * @param impairment why it cannot; empty if it can
- * @param isAside whether it neither leads nor votes nor replicates, because the others are a healthy majority
+ * @param isAside whether it only replicates, and neither leads nor votes, because the others are a healthy majority
  * @param unreachable the members to which it cannot connect
  * @param diskWait how long a write has waited for the disk so far
+ * @param syncLatency how long recent test writes took
  */
 public record Participation(
-        Optional<Impairment> impairment, boolean isAside, Set<NodeId> unreachable, Duration diskWait) {
-    public static final Participation FULL = new Participation(Optional.empty(), false, Set.of(), Duration.ZERO);
+        Optional<Impairment> impairment,
+        boolean isAside,
+        Set<NodeId> unreachable,
+        Duration diskWait,
+        Duration syncLatency) {
+    public static final Participation FULL =
+            new Participation(Optional.empty(), false, Set.of(), Duration.ZERO, Duration.ZERO);
 
     /**
      * A reason why a node cannot do its part.

@@ -196,6 +196,10 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         return running().filter(raft -> raft.division.isRunning()).map(raft -> raft.progress(settings.storage()));
     }
 
+    public RaftSettings settings() {
+        return settings;
+    }
+
     public Participation participation() {
         return participation;
     }
@@ -262,7 +266,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         return proposeHere(proposal);
     }
 
-    private boolean leads() {
+    public boolean leads() {
         return leader().filter(leader -> leader.id().equals(id())).isPresent();
     }
 

@@ -13,14 +13,9 @@ import java.util.function.LongSupplier;
 
 /**
  * The table of the other members. A row lasts as long as its membership, and each reader decides which age of a report it accepts.
- * Thread-safe. It must neither log nor call Ratis, because the health watch needs its lock while the disk hangs.
+ * Thread-safe. It must not call Ratis, because the health watch needs its lock while the disk hangs.
  */
 public final class MemberReports {
-    /** TCP waits for at least 200 ms before it retransmits a packet. */
-    private static final Duration RETRANSMISSION = Duration.ofMillis(180);
-
-    private static final Duration SUSPECT_FOR = Duration.ofSeconds(5);
-
     private final LongSupplier nanos;
     private final Map<NodeId, Row> rows = new TreeMap<>();
 
@@ -30,10 +25,8 @@ public final class MemberReports {
         Optional<Long> silentSinceNanos = Optional.empty();
         long steadySinceNanos = now();
         OptionalLong unansweredNanos = OptionalLong.empty();
-        OptionalLong lateNanos = OptionalLong.empty();
         OptionalLong leaderlessNanos = OptionalLong.empty();
         boolean answers;
-        long quickestNanos = Long.MAX_VALUE;
     }
 
     /** @param nanos a monotonic clock */
@@ -54,10 +47,6 @@ public final class MemberReports {
         if (answer.report().isRunning() || row.silentSinceNanos.isEmpty()) {
             row.silentSinceNanos = Optional.of(answer.answeredNanos());
         }
-        row.quickestNanos = Math.min(row.quickestNanos, answer.roundTrip().toNanos());
-        if (answer.roundTrip().toNanos() - row.quickestNanos >= RETRANSMISSION.toNanos()) {
-            row.lateNanos = OptionalLong.of(answer.answeredNanos());
-        }
     }
 
     public synchronized void failed(NodeId member, long askedNanos) {
@@ -65,7 +54,6 @@ public final class MemberReports {
         row.answers = false;
         row.unansweredNanos = OptionalLong.of(askedNanos);
         row.steadySinceNanos = now();
-        row.lateNanos = OptionalLong.of(now());
         row.silentSinceNanos = Optional.of(row.silentSinceNanos.orElse(now()));
     }
 
@@ -112,7 +100,6 @@ public final class MemberReports {
                 row.steadySinceNanos,
                 row.answers,
                 row.silentSinceNanos.map(since -> Duration.ofNanos(now - since)),
-                row.lateNanos.stream().anyMatch(at -> now - at < SUSPECT_FOR.toNanos()),
                 row.leaderlessNanos.stream().anyMatch(at -> now - at <= MemberStatus.RECENT.toNanos()));
     }
 

@@ -14,7 +14,6 @@ import java.util.OptionalLong;
  * @param steadySinceNanos when a request last failed, or else when the row was created
  * @param answers whether the latest request succeeded, which shows a working link
  * @param silence the time since it last reported that Raft was running, or else since the first request ended; empty before that
- * @param isSuspect whether a recent response was late or missing
  * @param isLeaderless whether it has recently polled this node without knowing a leader
  */
 public record MemberStatus(
@@ -26,7 +25,7 @@ public record MemberStatus(
         long steadySinceNanos,
         boolean answers,
         Optional<Duration> silence,
-        boolean isSuspect,
+
         boolean isLeaderless) {
     /** Members poll each other once a second, and a single late response does not matter. */
     public static final Duration RECENT = Duration.ofSeconds(3);

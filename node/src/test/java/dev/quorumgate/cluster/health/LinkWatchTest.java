@@ -1,30 +1,24 @@
 package dev.quorumgate.cluster.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.TestReports;
+import dev.quorumgate.common.grpc.HostAddresses;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Goal: n1 blames itself only if its good links make no quorum. */
 class LinkWatchTest {
     private final TestReports reports = new TestReports();
-    private final Map<String, BooleanSupplier> losses = new HashMap<>();
-    private int ticks;
-    private final LinkWatch watch = new LinkWatch(TestReports.SELF, address -> new LinkProbe(address) {
-        @Override
-        void tick(boolean isSuspect) {
-            window().add(losses.getOrDefault(address, () -> false).getAsBoolean());
-        }
-    });
+    private final String closedPort = "127.0.0.1:" + FreePorts.take();
+    private final LinkWatch watch = new LinkWatch(TestReports.SELF, address -> new LinkProbe(closedPort));
 
     @Test
     void oneBadLinkOfTwoIsNoImpairmentAndTwoAre() {
@@ -43,24 +37,15 @@ class LinkWatchTest {
 
     @Test
     void aMemberIsUnreachableUntilItRespondsEvenIfRaftIsNotRunningThere() {
-        lose("n2", () -> true);
-        after(2);
-        assertThat(watch.unreachable(reports.rows())).containsExactly(NodeId.of("n2"));
+        reports.answer(SampleReport.of("n3"), SampleReport.of("n4"));
+        HostAddresses.of(closedPort).refresh();
+        await().untilAsserted(() -> {
+            after(1);
+            assertThat(watch.unreachable(reports.rows())).containsExactly(NodeId.of("n2"));
+        });
 
         after(1, SampleReport.of("n2").role(RaftStatus.Role.NONE));
         assertThat(watch.unreachable(reports.rows())).isEmpty();
-    }
-
-    @Test
-    void oneLossyLinkOfTwoIsNoImpairmentAndTwoAre() {
-        lose("n2", () -> ticks % 2 == 0);
-        assertThat(after(5)).isEmpty();
-        lose("n3", () -> ticks % 2 == 0);
-        assertThat(after(5)).contains("it loses packets on its links to n2 and n3");
-    }
-
-    private void lose(String member, BooleanSupplier isLost) {
-        losses.put(SampleReport.member(member).adminAddress(), isLost);
     }
 
     private static SampleReport complaint(String member) {
@@ -72,7 +57,6 @@ class LinkWatchTest {
         for (int i = 0; i < seconds * Ticks.PER_SECOND; i++) {
             reports.advance(Duration.ofMillis(Ticks.MILLIS));
             reports.answer(responding);
-            ticks++;
             found = watch.tick(reports.rows(), 3);
         }
         return found.map(Participation.Impairment::cause);

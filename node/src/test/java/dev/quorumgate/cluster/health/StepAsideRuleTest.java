@@ -9,6 +9,8 @@ import dev.quorumgate.cluster.reports.TestReports;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StepAsideRuleTest {
     private static final boolean SICK = true;
@@ -18,6 +20,7 @@ class StepAsideRuleTest {
     private final StepAsideRule rule = new StepAsideRule();
     private final SampleReport n2 = SampleReport.of("n2");
     private final SampleReport n3 = SampleReport.of("n3");
+    private boolean mustLead;
 
     @Test
     void stepsAsideAfterAGraceAndReturnsAfterARecovery() {
@@ -28,13 +31,14 @@ class StepAsideRuleTest {
         assertThat(rule.impairment()).isEmpty();
     }
 
-    @Test
-    void hiccupsDoNotAddUp() {
-        for (int i = 0; i < 5; i++) {
+    @ParameterizedTest
+    @CsvSource({"2, true", "4, true", "20, false"})
+    void hiccupsTakeNoNodeOutButFrequentOnesAreReported(int secondsBetween, boolean isReported) {
+        for (int i = 0; i < 15; i++) {
+            assertThat(isAsideAfter(secondsBetween, WELL, n2, n3)).isFalse();
             assertThat(isAsideAfter(2, SICK, n2, n3)).isFalse();
-            assertThat(isAsideAfter(1, WELL, n2, n3)).isFalse();
         }
-        assertThat(rule.isLasting()).isFalse();
+        assertThat(rule.isLasting()).isEqualTo(isReported);
     }
 
     @Test
@@ -49,11 +53,19 @@ class StepAsideRuleTest {
     }
 
     @Test
-    void missedReportsDoNotBringItBackUntilTheOthersLackALeader() {
-        isAsideAfter(3, SICK, n2, n3);
+    void returnsAsSoonAsAnotherVoterIsMissing() {
+        assertThat(isAsideAfter(3, SICK, n2, n3)).isTrue();
 
-        assertThat(isAsideAfter(5, SICK, n2)).isTrue();
-        assertThat(isAsideAfter(1, SICK, n2.withoutLeader())).isFalse();
+        reports.fail("n3");
+        assertThat(isAsideAfter(1, SICK, n2)).isFalse();
+    }
+
+    @Test
+    void staysWhileItMustLead() {
+        mustLead = true;
+        assertThat(isAsideAfter(60, SICK, n2, n3)).isFalse();
+        mustLead = false;
+        assertThat(isAsideAfter(1, SICK, n2, n3)).isTrue();
     }
 
     @Test
@@ -86,6 +98,7 @@ class StepAsideRuleTest {
                     isSick
                             ? Optional.of(Participation.Impairment.forwardingPushes("its disk hangs"))
                             : Optional.empty(),
+                    mustLead,
                     reports.rows(),
                     3);
         }

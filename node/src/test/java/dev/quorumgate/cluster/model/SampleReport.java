@@ -65,8 +65,8 @@ public final class SampleReport {
         return this;
     }
 
-    public SampleReport withoutLeader() {
-        message.clearLeader();
+    public SampleReport syncMillis(long millis) {
+        message.setSyncMillis(millis);
         return this;
     }
 

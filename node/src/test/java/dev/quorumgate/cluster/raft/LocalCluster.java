@@ -209,7 +209,11 @@ public final class LocalCluster implements AutoCloseable {
     public void stepAside(Member member) {
         node(member)
                 .setParticipation(new Participation(
-                        Optional.of(Participation.Impairment.forwardingPushes("test")), true, Set.of(), Duration.ZERO));
+                        Optional.of(Participation.Impairment.forwardingPushes("test")),
+                        true,
+                        Set.of(),
+                        Duration.ZERO,
+                        Duration.ZERO));
     }
 
     public void comeBack(Member member) {

@@ -33,14 +33,6 @@ class MemberReportsTest {
         assertThat(reports.lastProblem(N2)).isEmpty();
     }
 
-    @Test
-    void aLongLinkIsSuspectOnlyIfAnAnswerIsLaterThanUsual() {
-        answer(SampleReport.of("n2"), 600);
-        assertThat(test.rows().get(0).isSuspect()).isFalse();
-        answer(SampleReport.of("n2"), 800);
-        assertThat(test.rows().get(0).isSuspect()).isTrue();
-    }
-
     private void answer(SampleReport report, int millis) {
         test.advance(Duration.ofSeconds(1));
         test.answer(report, Duration.ofMillis(millis));

@@ -91,14 +91,16 @@ public final class ClusterCheck {
         QuorumSafety quorum = status.getQuorum();
         int before = findings.size();
         boolean hasLeader = !status.getLeader().isEmpty();
+        Optional<SlowElections> slowDisks = silent.costTheMajority() ? Optional.empty() : SlowElections.of(status);
+        slowDisks.ifPresent(found -> found.report(hasLeader, findings));
         if (!hasLeader && (silent.costTheMajority() || isElecting())) {
             silent.addToVoters("no majority confirms a leader");
-        } else if (!hasLeader) {
+        } else if (!hasLeader && slowDisks.isEmpty()) {
             findings.error(
                     QUORUM,
                     "cluster",
-                    "no majority confirms a leader",
-                    "start the silent members; if a majority is lost for good: recover plan");
+                    "no majority confirms a leader, although a majority of the voters is running",
+                    "check the alarms, the logs, and the network between the nodes");
         }
         severalLeaders(status)
                 .ifPresent(

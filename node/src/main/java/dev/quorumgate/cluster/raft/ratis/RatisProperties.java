@@ -78,7 +78,8 @@ public final class RatisProperties {
         // when a node starts, there is no leader that it could disturb
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, FIRST_ELECTION_MIN);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(200));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(3_000));
+        // also limits the time for a vote
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.max(millis(3_000), max));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, millis(10_000));
         // also the time after which a leader that has lost its majority stands for election again; the default is 10 s
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));

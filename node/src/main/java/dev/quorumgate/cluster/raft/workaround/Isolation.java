@@ -3,13 +3,13 @@ package dev.quorumgate.cluster.raft.workaround;
 import dev.quorumgate.storage.folder.NodeId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -18,11 +18,14 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
- * Self-fencing: cuts Ratis off from the other members while this node has stepped aside. A leader of Ratis sends heartbeats although its disk hangs, and Ratis
+ * Self-fencing: while this node has stepped aside, Ratis sends no request and receives only the log. A leader of Ratis sends heartbeats although its disk hangs, and Ratis
  * has no safe way to keep a node from being elected again. Lost messages are always safe in Raft, and losing them needs no lock and no disk.
  */
 final class Isolation implements ServerInterceptor {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A quorum may need this copy of the log at any moment. A vote request would only make its candidate wait for this disk. */
+    private static final Set<String> REPLICATION = Set.of("appendEntries", "installSnapshot");
 
     /** Ratis has one hook for the requests of all servers in a process. */
     private static final Map<String, Isolation> BY_SERVER = new ConcurrentHashMap<>();
@@ -59,20 +62,11 @@ final class Isolation implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (isAside.getAsBoolean()) {
+        if (isAside.getAsBoolean()
+                && !REPLICATION.contains(call.getMethodDescriptor().getBareMethodName())) {
             call.close(refusal, new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            /** An open stream drops its entries. It cannot be closed here, because Ratis answers on other threads. */
-            @Override
-            public void onMessage(Q message) {
-                if (message instanceof AppendEntriesRequestProto && isAside.getAsBoolean()) {
-                    call.request(1);
-                } else {
-                    super.onMessage(message);
-                }
-            }
-        };
+        return next.startCall(call, headers);
     }
 }

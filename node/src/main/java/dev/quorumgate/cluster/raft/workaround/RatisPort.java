@@ -36,7 +36,7 @@ public final class RatisPort {
         this.log = log;
     }
 
-    /** Returns the parameters of a server that is cut off while {@code isAside} holds. */
+    /** Returns the parameters of a server that only replicates while {@code isAside} holds. */
     public Parameters parameters(BooleanSupplier isAside) {
         Isolation isolation = Isolation.install(self, isAside);
         Parameters parameters = new Parameters();

@@ -93,7 +93,7 @@ public final class LeaderPath implements Batcher.Sender {
                 : watched(leader, link.propose(leader.get(), proposal, false, timeout));
     }
 
-    /** A node that has stepped aside hears of no election, so the leader that it knows may be outdated. */
+    /** A node that has stepped aside may be unable to store a new term, so the leader that it knows may be outdated. */
     private Optional<Member> usableLeader(Local raft) {
         Participation now = participation.get();
         return raft.division

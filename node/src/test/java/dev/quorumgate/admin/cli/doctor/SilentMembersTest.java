@@ -73,6 +73,24 @@ class SilentMembersTest {
         assertThat(silent.takeUrl("http://127.0.0.2:9091", "127.0.0.2")).isFalse();
     }
 
+    @Test
+    void blamesSlowDisksForFailingElectionsAndSuggestsNoRecovery() {
+        StatusReply.Builder status = status(3, 2).clearLeader();
+        status.getMembersBuilder(0)
+                .getReportBuilder()
+                .setSyncMillis(600)
+                .setElectionTimeoutMillis(1000)
+                .addAlarmsBuilder()
+                .setKind(AlarmKind.NO_LEADER);
+
+        assertThat(errors(status).toString())
+                .contains("disks are slow", "600 ms on n1", "--raft.election-timeout=3s")
+                .doesNotContain("recover plan");
+
+        status.getMembersBuilder(0).getReportBuilder().setElectionTimeoutMillis(3000);
+        assertThat(errors(status).toString()).doesNotContain("disks are slow", "recover plan");
+    }
+
     /** The last of the voters is silent. */
     private static StatusReply.Builder status(int voters, int healthy) {
         StatusReply.Builder status = StatusReply.newBuilder().setLeader("n1").setAnsweredBy("n1");

@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
 import dev.quorumgate.state.command.Outcome;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +30,7 @@ class IsolationTest {
     }
 
     @Test
-    void aLeaderThatStepsAsideIsReplacedAndCatchesUpLater() throws Exception {
+    void aLeaderThatStepsAsideIsReplacedAndFollows() throws Exception {
         Member former = cluster.leader();
         Member follower = cluster.follower();
 
@@ -38,9 +38,7 @@ class IsolationTest {
 
         assertThat(resultOf(cluster.pushTo(follower))).isEqualTo(Outcome.ACCEPTED);
         assertThat(cluster.leader()).isNotEqualTo(former);
-        await("no entry reaches it")
-                .during(Duration.ofSeconds(1))
-                .until(() -> cluster.node(former).latest().byKey().size() < cluster.pushes());
+        cluster.awaitAllPushes(former);
         assertThatThrownBy(() -> cluster.readOf(former)).hasMessageContaining("has stepped aside");
 
         cluster.comeBack(former);
@@ -67,5 +65,17 @@ class IsolationTest {
                 .until(() -> cluster.statusOf(aside).term() == term);
         cluster.comeBack(aside);
         assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+    }
+
+    @Test
+    void aFollowerThatIsAsideCompletesTheQuorum() throws Exception {
+        List<Member> followers = cluster.followers();
+        long term = cluster.statusOf(cluster.leader()).term();
+
+        cluster.stepAside(followers.get(0));
+        cluster.stop(followers.get(1));
+
+        cluster.push();
+        assertThat(cluster.statusOf(cluster.leader()).term()).isEqualTo(term);
     }
 }
