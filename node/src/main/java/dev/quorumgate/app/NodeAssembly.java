@@ -17,6 +17,7 @@ import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.lifecycle.WarmUp;
+import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.app.wiring.ExitNotice;
 import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.app.wiring.HeapFlags;
@@ -274,8 +275,8 @@ final class NodeAssembly implements Closeable {
                 http.addresses().get(0),
                 !webConfig.state().config().passwords().isEmpty(),
                 build.version());
-        banner.print();
         ServiceManager.reportStarted(banner.node());
+        banner.print(); // last, because standard output may block
     }
 
     /**
@@ -415,6 +416,7 @@ final class NodeAssembly implements Closeable {
                 node::latest,
                 () -> Math.min(config.otlp().senderBytes(), node.tableRoom().senderBytes()));
         metrics.showLastBackup(lastBackup);
+        metrics.showDroppedLogLines(Logging::droppedLines);
         metrics.showJobs(() -> JobProblems.of(node.latest(), Instant.now()));
         return metrics;
     }

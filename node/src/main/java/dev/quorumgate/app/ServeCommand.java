@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +59,7 @@ final class ServeCommand {
             config = NodeConfigReader.read(
                     arguments.stream().filter(each -> !CHECKS.containsKey(each)).toList(), System.getenv());
         } catch (InvalidConfigException e) {
-            complain(e);
+            System.err.print(complaint(e));
             System.exit(NodeExitCode.USAGE.number());
             return;
         }
@@ -80,20 +81,17 @@ final class ServeCommand {
         try {
             start(config, arguments, new ShutdownHook());
         } catch (RemovedException e) {
-            Logging.end();
-            complain(e);
+            Logging.endWith(complaint(e));
             Runtime.getRuntime().halt(NodeExitCode.REMOVED.number());
         } catch (IOException | InvalidConfigException e) {
-            Logging.end();
-            complain(e);
+            Logging.endWith(complaint(e));
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             // threads of already started parts would keep the process alive
             logger.error("the start failed unexpectedly", e);
-            Logging.end();
-            System.err.println("quorumgate serve: the start failed: " + e + "; the log has the details");
+            Logging.endWith("quorumgate serve: the start failed: " + e + "; the log has the details\n");
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         }
     }
@@ -119,7 +117,10 @@ final class ServeCommand {
         }
     }
 
-    private static void complain(Exception why) {
-        String.valueOf(why.getMessage()).lines().forEach(line -> System.err.println("quorumgate serve: " + line));
+    private static String complaint(Exception why) {
+        return String.valueOf(why.getMessage())
+                .lines()
+                .map(line -> "quorumgate serve: " + line + "\n")
+                .collect(Collectors.joining());
     }
 }

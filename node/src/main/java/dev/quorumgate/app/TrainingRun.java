@@ -65,6 +65,7 @@ public final class TrainingRun {
                 | ExecutionException
                 | InterruptedException
                 | RuntimeException e) {
+            Logging.end();
             System.err.println("the training run failed: " + e);
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         }

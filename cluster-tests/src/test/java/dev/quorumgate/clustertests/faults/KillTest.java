@@ -60,9 +60,7 @@ class KillTest {
                 "the leader reports its return", () -> lastAboutMembers(log).contains("answers again"));
 
         assertThat(log.linesOfThisLife())
-                .filteredOn(
-                        line -> line.contains("->" + member.name()) && line.contains("Follower failed (request=null"))
-                .hasSize(1);
+                .noneMatch(line -> line.contains("Follower failed") || line.contains("Connection refused: "));
     }
 
     private static String lastAboutMembers(NodeLog log) {

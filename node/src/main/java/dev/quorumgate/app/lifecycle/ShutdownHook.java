@@ -61,6 +61,7 @@ public final class ShutdownHook {
             closeAtOnce.run();
             Logging.endWith(logger, "stopped: " + request.reason);
         }
+        Logging.end();
         // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.
         Runtime.getRuntime().halt((request == null ? NodeExitCode.STOPPED : request.code).number());
     }

@@ -2,10 +2,8 @@ package dev.quorumgate.app.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.LoggingEvent;
-import ch.qos.logback.core.ConsoleAppender;
 import dev.quorumgate.config.NodeConfig;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -33,26 +31,28 @@ public final class Logging {
 
     private Logging() {}
 
-    /** Ends the log, so that other threads cannot write after the last words of a process. */
+    /** Flushes and ends the log. A process must call this or one of the next two methods before it exits. */
     public static void end() {
-        console().ifPresent(ConsoleAppender::stop);
+        console().ifPresent(QueuedConsole::stop);
     }
 
     /** Ends the log with an error. Operators and service managers show the last line as the reason for a stop. */
     public static void endWith(Logger caller, String error) {
-        end();
-        console().ifPresent(console -> {
-            LoggingEvent event = new LoggingEvent(
-                    Logging.class.getName(), (ch.qos.logback.classic.Logger) caller, Level.ERROR, error, null, null);
-            System.err.writeBytes(console.getEncoder().encode(event));
-            System.err.flush();
-        });
+        console().ifPresent(console -> console.stopWith(console.line(caller.getName(), Level.ERROR, error)));
     }
 
-    private static Optional<ConsoleAppender<ILoggingEvent>> console() {
+    /** Ends the log with plain text. */
+    public static void endWith(String text) {
+        console().ifPresent(console -> console.stopWith(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    public static long droppedLines() {
+        return console().map(QueuedConsole::droppedLines).orElse(0L);
+    }
+
+    private static Optional<QueuedConsole> console() {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        return context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(CONSOLE)
-                        instanceof ConsoleAppender<ILoggingEvent> console
+        return context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(CONSOLE) instanceof QueuedConsole console
                 ? Optional.of(console)
                 : Optional.empty();
     }
@@ -75,12 +75,10 @@ public final class Logging {
                 : new LineEncoder(new LogfmtLine());
         encoder.setContext(context);
         encoder.start();
-        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
-        appender.setContext(context);
+        QueuedConsole appender = new QueuedConsole(context, encoder, System.err::writeBytes);
         appender.setName(CONSOLE);
-        appender.setTarget("System.err");
-        appender.setEncoder(encoder);
         if (log.level() != NodeConfig.Log.Level.DEBUG) {
+            appender.addFilter(new ExplainedWarnings());
             appender.addFilter(new RepeatedWarnings());
         }
         appender.start();

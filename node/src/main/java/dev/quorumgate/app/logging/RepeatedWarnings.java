@@ -25,9 +25,13 @@ final class RepeatedWarnings extends Filter<ILoggingEvent> {
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        boolean isOfRatis =
-                event.getLevel().equals(Level.WARN) && event.getLoggerName().startsWith("org.apache.ratis.");
-        return isOfRatis && isRepeated(kind(event), event.getTimeStamp()) ? FilterReply.DENY : FilterReply.NEUTRAL;
+        return isWarningOfRatis(event) && isRepeated(kind(event), event.getTimeStamp())
+                ? FilterReply.DENY
+                : FilterReply.NEUTRAL;
+    }
+
+    static boolean isWarningOfRatis(ILoggingEvent event) {
+        return event.getLevel().equals(Level.WARN) && event.getLoggerName().startsWith("org.apache.ratis.");
     }
 
     /** A message begins with the names of the members, whose digits count. */

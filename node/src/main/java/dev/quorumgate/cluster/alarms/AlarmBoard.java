@@ -22,7 +22,6 @@ public final class AlarmBoard {
     private final Clock clock;
     private final Runnable announce;
 
-    /** Readers take no lock, because its holder may wait to write a log line. */
     private volatile List<Alarm> raised = List.of();
 
     /**

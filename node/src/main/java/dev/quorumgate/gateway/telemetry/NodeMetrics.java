@@ -16,6 +16,7 @@ import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.NodeId;
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.core.metrics.Summary;
@@ -220,6 +221,14 @@ public final class NodeMetrics {
     /** Adds the limits of the flags and of the rules, and their use. */
     public void showLimits(Supplier<Groups> latest, StoreLimits ofFlags) {
         new LimitMetrics(registry, latest, ofFlags).register();
+    }
+
+    public void showDroppedLogLines(LongSupplier count) {
+        CounterWithCallback.builder()
+                .name("quorumgate_log_dropped_lines_total")
+                .help("Log lines that were dropped, because standard error was read too slowly.")
+                .callback(callback -> callback.call((double) count.getAsLong()))
+                .register(registry);
     }
 
     public void showLastBackup(LastBackup backup) {

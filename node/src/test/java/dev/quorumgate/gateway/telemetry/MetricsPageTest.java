@@ -118,6 +118,7 @@ class MetricsPageTest {
                 () -> Optional.of(new NodeReport.Disk(1, 9, 2)));
         metrics.showCertificates(() -> Map.of("nodes", Instant.EPOCH));
         metrics.showLastBackup(new LastBackup(storage, Clock.systemUTC()));
+        metrics.showDroppedLogLines(() -> 0);
         metrics.showScheduledBackups(Optional::empty);
     }
 

@@ -1,0 +1,102 @@
+package dev.quorumgate.app.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.LoggerContext;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.Logger;
+
+class QueuedConsoleTest {
+    private static final int CAPACITY = 16_384;
+
+    private final LoggerContext context = new LoggerContext();
+    private final Logger logger = context.getLogger("test");
+    private final CompletableFuture<Boolean> reads = new CompletableFuture<>();
+    private final List<String> written = Collections.synchronizedList(new ArrayList<>());
+    private final QueuedConsole console = new QueuedConsole(context, new LineEncoder(new LogfmtLine()), line -> {
+        reads.join();
+        written.add(new String(line, StandardCharsets.UTF_8));
+    });
+
+    @BeforeEach
+    void start() {
+        console.start();
+        context.getLogger("test").addAppender(console);
+    }
+
+    @AfterEach
+    void stop() {
+        reads.complete(true);
+        console.stop();
+    }
+
+    @Test
+    void aBlockedReaderLosesOnlyTheOverflowAndGetsTheReasonForAnExit() {
+        log(CAPACITY, "line");
+        assertThat(console.droppedLines()).isZero();
+        log(100, "overflow");
+        assertThat(console.droppedLines()).isBetween(99L, 100L);
+
+        reads.complete(true);
+        console.stopWith("reason".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(written)
+                .hasSize(CAPACITY + 102 - (int) console.droppedLines())
+                .endsWith("reason");
+        assertThat(written.get(written.size() - 2)).contains("dropped " + console.droppedLines() + " log lines");
+    }
+
+    @Test
+    void longLinesAreLimitedByTheirSizeAndTheLogResumes() {
+        log(2000, "x".repeat(4096));
+        long kept = 2000 - console.droppedLines();
+        assertThat(kept).isLessThan(QueuedConsole.BYTES_MAX / 4096);
+
+        reads.complete(true);
+        await().until(() -> written.size() == kept);
+        log(1, "again");
+
+        await().until(() -> written.get(written.size() - 1).contains("again"));
+    }
+
+    @Tag("slow")
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aBlockedReaderDoesNotPreventAnExit() {
+        log(1, "line");
+        console.stop();
+
+        assertThat(written).isEmpty();
+    }
+
+    @Test
+    void aWarningOfRatisPassesOnlyIfItAddsACause() {
+        console.addFilter(new ExplainedWarnings());
+        context.getLogger("org.apache.ratis.Any").addAppender(console);
+        Logger ratis = context.getLogger("org.apache.ratis.Any");
+
+        ratis.warn("n1->n2: Follower failed (request=null, errorCount=1)");
+        ratis.warn("n1->n2: Failed appendEntries: UNAVAILABLE: Unable to resolve host n2");
+        logger.warn("this node has stepped aside");
+        stop();
+
+        assertThat(String.join("", written))
+                .contains("Unable to resolve", "stepped aside")
+                .doesNotContain("Follower failed");
+    }
+
+    private void log(int count, String message) {
+        IntStream.range(0, count).forEach(i -> logger.info(message));
+    }
+}
