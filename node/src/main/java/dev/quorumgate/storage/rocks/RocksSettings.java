@@ -20,6 +20,9 @@ final class RocksSettings {
     /** Twice the default. Pushes go to all groups, so each compaction rewrites the whole database. */
     private static final int FILES_PER_COMPACTION = 8;
 
+    /** Each flush appends to the MANIFEST, and each snapshot copies it. RocksDB raises this limit if the list of live files needs more. */
+    static final long MANIFEST_BYTES = 64L << 10;
+
     private RocksSettings() {}
 
     /** Each compaction rewrites the whole database, so only a large one gains from a large memtable. */
@@ -48,6 +51,7 @@ final class RocksSettings {
                         new BlockBasedTableConfig().setBlockCache(cache).setBlockSize(BLOCK_BYTES))
                 .setLevel0FileNumCompactionTrigger(FILES_PER_COMPACTION)
                 .setMaxOpenFiles(256)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 // The next start discards the open database, so it need not be saved when the node stops.
                 .setAvoidFlushDuringShutdown(true)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

@@ -53,6 +53,26 @@ class GroupStoreTest {
                 .hasMessageStartingWith("the store in '" + folder.resolve("snapshot") + "' cannot be opened: ");
     }
 
+    @Test
+    void theManifestOfASnapshotStaysSmall() throws IOException {
+        Path snapshot = folder.resolve("snapshot");
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            Groups groups = store.load().groups();
+            for (int i = 0; i < 200; i++) {
+                // The MANIFEST has the last key of each file.
+                groups = CommandExecutor.apply(
+                                groups, new Batch(i, i, List.of(TestPushes.put(TestPushes.key("x".repeat(900) + i)))))
+                        .next();
+                WorkingCopy.delete(snapshot);
+                store.checkpoint(groups, 7, snapshot);
+            }
+        }
+
+        assertThat(Files.size(snapshot.resolve(
+                        Files.readString(snapshot.resolve("CURRENT")).strip())))
+                .isLessThan(2 * RocksSettings.MANIFEST_BYTES);
+    }
+
     static IntStream seeds() {
         return IntStream.range(0, 20);
     }
