@@ -2,6 +2,7 @@ package dev.quorumgate.admin.cli;
 
 import dev.quorumgate.admin.cli.backup.BackupInspectVerb;
 import dev.quorumgate.admin.cli.backup.BackupRestoreVerb;
+import dev.quorumgate.admin.cli.backup.BackupRewindVerb;
 import dev.quorumgate.admin.cli.backup.BackupSaveVerb;
 import dev.quorumgate.admin.cli.backup.BackupVerifyVerb;
 import dev.quorumgate.admin.cli.backup.RecoverApplyVerb;
@@ -204,6 +205,7 @@ public final class Cli {
                                 new BackupSaveVerb(),
                                 new BackupInspectVerb(),
                                 new BackupVerifyVerb(),
+                                new BackupRewindVerb(),
                                 new BackupRestoreVerb()));
             case "recover" ->
                 VerbGroup.of(

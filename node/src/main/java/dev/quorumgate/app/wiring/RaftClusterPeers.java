@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -41,6 +42,9 @@ final class RaftClusterPeers implements ClusterPeers {
                 readiness.isDrained(),
                 node.participation().isAside(),
                 node.recordedFormat(),
+                Duration.between(
+                        Instant.now(),
+                        Instant.EPOCH.plusNanos(node.latest().position().timeNanos())),
                 node.tableRoom(),
                 disk.latest());
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.leader;
 
 import dev.quorumgate.cluster.alarms.AlarmBoard;
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.common.text.Quantities;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -10,11 +11,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Compares the clocks of others with that of this leader, which sets the times of pushes. One thread updates it, and any
+ * Compares the clocks of others, and the cluster time, with the clock of this leader, which sets the times of pushes. One thread updates it, and any
  * thread may read it.
  */
 final class ClockWatch {
     private static final Duration TOLERANCE = Duration.ofMillis(500);
+
+    /** A time service may set a clock back a little, and cluster time then pauses for just as long. */
+    private static final Duration AHEAD_MAX = Duration.ofSeconds(5);
 
     /** The number of equal results before an alarm is raised or cleared, because a single response may be delayed. */
     private static final int TIMES = 3;
@@ -55,9 +59,23 @@ final class ClockWatch {
         }
     }
 
+    /** Cluster time never goes back, so it stands still after a leader's clock was ahead. */
+    void compareClusterTime(Duration ahead) {
+        if (ahead.compareTo(AHEAD_MAX) > 0) {
+            board.raise(
+                    Alarm.Kind.CLOCK_SKEW,
+                    self,
+                    "cluster time is " + Quantities.shortText(ahead)
+                            + " ahead of its clock, so push times stand still and jobs do not become overdue. If the clock is"
+                            + " wrong, correct it. Otherwise wait for that long, or see 'quorumgate backup rewind --help'");
+        } else {
+            board.clear(Alarm.Kind.CLOCK_SKEW, self);
+        }
+    }
+
     /** Whether the clock was right at the latest comparison, if there was one. */
     boolean isRight(String member) {
-        return rows.getOrDefault(member, -1) < 0;
+        return member.equals(self) ? !board.has(Alarm.Kind.CLOCK_SKEW, self) : rows.getOrDefault(member, -1) < 0;
     }
 
     /** Keeps only members that still exist and answer. For others, it is unknown whether their clock is right again. */

@@ -8,6 +8,7 @@ import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.state.command.TableRoom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,11 +48,12 @@ public final class LeaderRound implements ReportPoller.Listener {
                 .filter(other -> local.leads() && other.isVoter())
                 .toList();
         compareClocks(followers, fresh);
+        clocks.compareClusterTime(local.leads() ? local.timeAhead() : Duration.ZERO);
         handover.check(local.isDrained(), followers, tenure);
         return admission.refusesPushesBecause().isPresent();
     }
 
-    /** Whether the clock of another node was right at the latest comparison. Also true without a recent one. Thread-safe. */
+    /** Whether the clock of a member was right at the latest comparison. Also true without a recent one. Thread-safe. */
     public boolean isClockRight(String member) {
         return clocks.isRight(member);
     }

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.ExpiryClock;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
@@ -35,7 +36,7 @@ public final class BackupFile {
     }
 
     /** A file with which a node can start, and the rules in it. */
-    record Verified(Path file, Facts facts, Rules rules) {}
+    record Verified(Path file, Facts facts, Rules rules, ExpiryClock expiry) {}
 
     /**
      * Reads the file to its end, to check that it is intact.
@@ -71,7 +72,8 @@ public final class BackupFile {
             return new Verified(
                     file,
                     new Facts(manifest, reader.sha256(), reader.bytes(), cursor.records),
-                    content.groups().rules().document());
+                    content.groups().rules().document(),
+                    content.groups().rules().clock());
         }
     }
 

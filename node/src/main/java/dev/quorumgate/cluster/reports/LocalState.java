@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Optional;
  *
  * @param leaderTerm the term in which this node leads; 0 if it does not
  * @param recordedFormat the highest log format of the applied entries
+ * @param timeAhead by how much the time of the latest entry is ahead of this node's clock; usually negative
  * @param room the room for the tables in the latest entry
  */
 public record LocalState(
@@ -21,6 +23,7 @@ public record LocalState(
         boolean isDrained,
         boolean isAside,
         int recordedFormat,
+        Duration timeAhead,
         TableRoom room,
         NodeReport.Disk disk) {
     public boolean leads() {

@@ -148,7 +148,7 @@ public final class ViewBuilder {
                 }
             }
         }
-        Groups view = delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history, storedFormat);
+        Groups view = unchecked(stored, storedFormat);
         if (view.position().stateHash() != stored.stateHash()) {
             throw new IllegalStateException("the records have the hash "
                     + Long.toHexString(view.position().stateHash()) + ", written was "
@@ -159,5 +159,10 @@ public final class ViewBuilder {
                     + latestNanos + ", later than the last one: " + stored.sequence() + ", " + stored.timeNanos());
         }
         return view;
+    }
+
+    /** Returns the view with the hash that its records have, whatever was stored. */
+    public Groups unchecked(Groups.Position stored, int storedFormat) {
+        return delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history, storedFormat);
     }
 }

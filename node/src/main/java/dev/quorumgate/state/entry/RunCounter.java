@@ -127,7 +127,8 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                 .anyMatch(run -> run.timeNanos() >= from && run.isFailure() && run.kind() != Run.Kind.REFUSED);
     }
 
-    private static long idOfStart(GroupingKey key, long startNanos, long runId) {
+    /** Returns the id under which the ledger watches a start. */
+    public static long idOfStart(GroupingKey key, long startNanos, long runId) {
         return Hash64.mix(Hash64.mix(key.hash64(), startNanos), Run.isIdOfRun(runId) ? runId : 0);
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeNanos the time of the log entry with its last export
  */
 record LevelPart(long id, long timeNanos, double level) {
-    private static final int BYTES = 2 * Long.BYTES + Double.BYTES;
+    static final int BYTES = 2 * Long.BYTES + Double.BYTES;
 
     static List<LevelPart> decode(byte @Nullable [] encoded) {
         List<LevelPart> parts = new ArrayList<>();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessTables {
     /** The key in a row that has a single value. */
-    private static final long VALUE = 0;
+    static final long VALUE = 0;
 
     /** Distinguishes the levels of a process from its other rows. */
     private static final long LEVELS = 1;

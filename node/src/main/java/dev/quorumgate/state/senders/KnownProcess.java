@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 
 /**
  * What the cluster remembers about a process between its exports. See {@link ExportingProcess} for the fields of the same names.
@@ -108,5 +109,19 @@ public record KnownProcess(
                 runStartNanos,
                 Math.max(timeNanos, sent.timeNanos()),
                 hasFewer ? attributes : sent.attributes());
+    }
+
+    public KnownProcess withClusterTimes(LongUnaryOperator map) {
+        return new KnownProcess(
+                id,
+                resource,
+                isNamed,
+                name,
+                parent,
+                map.applyAsLong(forgottenNanos),
+                run,
+                map.applyAsLong(runStartNanos),
+                timeNanos,
+                attributes);
     }
 }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A short mark for each forgotten sender, which distinguishes one that returns from one that was never seen. The marks are spread over pages by
@@ -60,6 +61,17 @@ public record Marks(SortedTree<Integer, byte[]> pages, long bytes, long hash) {
             sum += Hash64.of(page, at, at + MARK_BYTES);
         }
         return new Marks(pages.with(number, page), bytes + page.length, sum);
+    }
+
+    /** Returns a stored page with other times, which are Unix seconds. */
+    public static byte[] withTimes(byte[] page, LongUnaryOperator map) {
+        ByteBuffer next = ByteBuffer.wrap(page.clone());
+        for (int at = 0; at < page.length; at += Integer.BYTES) {
+            if (at % MARK_BYTES >= Long.BYTES) {
+                next.putInt(at, (int) map.applyAsLong(Integer.toUnsignedLong(next.getInt(at)) - 1) + 1);
+            }
+        }
+        return next.array();
     }
 
     /** There must be a mark. */

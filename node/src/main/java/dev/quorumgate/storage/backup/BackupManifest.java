@@ -43,6 +43,19 @@ public record BackupManifest(
      */
     public record Position(long term, long index, long sequence, long timeNanos, long stateHash) {}
 
+    public BackupManifest rewound(long timeNanos, long stateHash, Instant takenAt) {
+        return new BackupManifest(
+                clusterId,
+                node,
+                new Position(position.term, position.index, position.sequence, timeNanos, stateHash),
+                groups,
+                series,
+                takenAt,
+                version,
+                storeFormat,
+                members);
+    }
+
     Header toHeader() {
         return Header.newBuilder()
                 .setFormatVersion(BackupFormat.VERSION)

@@ -63,6 +63,21 @@ public final class StoreLoader {
             return new GroupStore.Content(Groups.EMPTY, 0);
         }
         MetaRecord meta = meta(records.key(), records.value());
+        return new GroupStore.Content(
+                readRest().finish(StoreRecords.position(meta), meta.getLogFormat()), meta.getAppliedTerm());
+    }
+
+    /** Returns the position of records that were changed on purpose, with their new state hash. */
+    public static Groups.Position rehash(String name, String clusterId, RecordCursor records) throws IOException {
+        StoreLoader loader = new StoreLoader(name, clusterId, records);
+        loader.advance();
+        MetaRecord meta = loader.meta(records.key(), records.value());
+        return loader.readRest()
+                .unchecked(StoreRecords.position(meta), meta.getLogFormat())
+                .position();
+    }
+
+    private ViewBuilder readRest() throws IOException {
         advance();
         ViewBuilder builder = new ViewBuilder();
         restoreNames(builder);
@@ -70,8 +85,7 @@ public final class StoreLoader {
             restoreGroups(builder);
             restoreOthers(builder);
         }
-        return new GroupStore.Content(
-                builder.finish(StoreRecords.position(meta), meta.getLogFormat()), meta.getAppliedTerm());
+        return builder;
     }
 
     /**

@@ -113,7 +113,17 @@ class LeaderWatchTest {
             long leaderTerm = leader.equals(Optional.of(SELF)) ? 7 : 0;
             NodeReport.Disk disk = SampleReport.of("n1").build().disk();
             watch.check(
-                    new LocalState(SELF, members, leader, leaderTerm, false, isAside, 0, TableRoom.UNLIMITED, disk),
+                    new LocalState(
+                            SELF,
+                            members,
+                            leader,
+                            leaderTerm,
+                            false,
+                            isAside,
+                            0,
+                            Duration.ZERO,
+                            TableRoom.UNLIMITED,
+                            disk),
                     reports.table.snapshot(members, SELF));
         }
     }

@@ -28,6 +28,7 @@ final class FakePeers implements ClusterPeers {
     boolean isDrained;
     int recordedFormat = LogFormat.READ_BY_ALL;
     TableRoom room = TableRoom.UNLIMITED;
+    Duration timeAhead = Duration.ZERO;
     int formatRecordings;
 
     @Override
@@ -40,6 +41,7 @@ final class FakePeers implements ClusterPeers {
                 isDrained,
                 false,
                 recordedFormat,
+                timeAhead,
                 room,
                 SampleReport.of("n1").build().disk());
     }

@@ -14,6 +14,7 @@ import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -233,6 +234,23 @@ class LeaderRoundTest {
 
         peers.leads = false;
         rounds(5, n2, n3, n4);
+        assertThat(board.all()).isEmpty();
+    }
+
+    @Test
+    void theLeaderRaisesTheClockAlarmWhileClusterTimeIsAhead() {
+        peers.timeAhead = Duration.ofSeconds(2);
+        rounds(1);
+        assertThat(board.all()).isEmpty();
+
+        peers.timeAhead = Duration.ofDays(30);
+        rounds(1);
+        assertThat(board.all())
+                .extracting(Alarm::kind, Alarm::member)
+                .containsExactly(tuple(Alarm.Kind.CLOCK_SKEW, "n1"));
+
+        peers.leads = false;
+        rounds(1);
         assertThat(board.all()).isEmpty();
     }
 

@@ -57,7 +57,7 @@ final class Backups {
                                 groups.position().stateHash()),
                         groups.byKey().size(),
                         groups.seriesCount(),
-                        Instant.EPOCH,
+                        Instant.EPOCH.plusNanos(groups.position().timeNanos()),
                         "test",
                         1,
                         List.of()));

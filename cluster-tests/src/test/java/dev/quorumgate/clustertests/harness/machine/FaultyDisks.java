@@ -1,10 +1,6 @@
 package dev.quorumgate.clustertests.harness.machine;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
-import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +10,6 @@ import java.util.List;
 
 /** Makes the disks of running nodes hang, slow down or fail, with a preloaded library. Needs a C compiler. */
 public final class FaultyDisks {
-    private static final String SOURCE = "cluster-tests/src/test/c/faulty-disk.c";
 
     private final Path library;
 
@@ -24,16 +19,7 @@ public final class FaultyDisks {
 
     /** Compiles the library; skips the test where that cannot be done. */
     public static FaultyDisks create(TestRun run) throws IOException, InterruptedException {
-        assumeTrue(Shell.has("cc"), "skipped: the program 'cc' (Debian: build-essential) is missing");
-        Path library = run.folder("disks").resolve("faulty-disk.so");
-        Shell.require(List.of(
-                "cc",
-                "-shared",
-                "-fPIC",
-                "-o",
-                library.toString(),
-                Build.root().resolve(SOURCE).toString()));
-        return new FaultyDisks(library);
+        return new FaultyDisks(PreloadedLibrary.compile(run, "faulty-disk"));
     }
 
     /** The prefix for the command of a node. */

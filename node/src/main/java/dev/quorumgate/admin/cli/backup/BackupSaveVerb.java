@@ -14,11 +14,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Iterator;
 import picocli.CommandLine.Command;
@@ -83,26 +80,9 @@ public final class BackupSaveVerb extends OnlineVerb {
                     ExitCode.REFUSED,
                     "'" + file + "' already exists; choose another name, or replace it with --overwrite");
         }
-        // two commands may write the same file
-        String own = file.getFileName() + "." + ProcessHandle.current().pid() + ".part";
-        Path unfinished = file.resolveSibling(own);
         long begun = System.nanoTime();
-        try {
-            Files.deleteIfExists(unfinished);
-            Files.createFile(
-                    unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-                receive(endpoints, out);
-                out.getFD().sync();
-            }
-            BackupFile.Facts facts = BackupFile.inspect(unfinished);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            syncFolder();
-            show(BackupReport.of(file, facts)
-                    .fact("millis", "time", Cell.millis((System.nanoTime() - begun) / 1_000_000)));
-        } finally {
-            Files.deleteIfExists(unfinished);
-        }
+        BackupFile.Facts facts = BackupOutput.write(file, out -> receive(endpoints, out), BackupFile::inspect);
+        show(BackupReport.of(file, facts).fact("millis", "time", Cell.millis((System.nanoTime() - begun) / 1_000_000)));
         return ExitCode.DONE;
     }
 
@@ -120,15 +100,6 @@ public final class BackupSaveVerb extends OnlineVerb {
                     guard.progress();
                 }
             });
-        }
-    }
-
-    private void syncFolder() throws IOException {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null) {
-            try (FileChannel channel = FileChannel.open(folder)) {
-                channel.force(true);
-            }
         }
     }
 }

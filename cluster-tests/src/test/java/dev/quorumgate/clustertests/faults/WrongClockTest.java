@@ -1,0 +1,83 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.PreloadedLibrary;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: cluster time that is ahead raises an alarm, and a rewound backup ends it without losing data. */
+@Tag("long")
+@ClusterTest
+class WrongClockTest {
+    private static final String COUNT = "# TYPE runs_total counter\nruns_total 1\n";
+
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 3})
+    void aRewoundBackupRestoresTheTime(int size, TestRun run) throws Exception {
+        Path library = PreloadedLibrary.compile(run, "wrong-clock");
+        Path ahead = library.resolveSibling("ahead");
+        TestCluster.Builder builder = run.cluster().nodes(size);
+        for (int i = 1; i <= size; i++) {
+            builder.prefixOf("n" + i, List.of("env", "LD_PRELOAD=" + library, "CLOCK_AHEAD=" + ahead));
+        }
+        TestCluster cluster = builder.start();
+        Gateway gateway = cluster.leader().gateway();
+        cluster.cli().applyRules("rules: [{match: '{job=\"sums\"}', aggregate: true, expire_after: 1h}]");
+        Files.createFile(ahead);
+        assertThat(gateway.push("/job/sums", COUNT).status()).isEqualTo(200);
+        Files.delete(ahead);
+        assertThat(gateway.get("/ping/job/backup/0?expected_every=1m&grace=1s").status())
+                .isEqualTo(200);
+
+        Waiting.untilAsserted(
+                "doctor names the time",
+                () -> assertThat(cluster.cli().run("doctor", "-o", "json").out())
+                        .contains("CLOCK_SKEW: cluster time is 29d23h"));
+        String saved = library.resolveSibling("saved.qgb").toString();
+        Path rewound = library.resolveSibling("rewound.qgb");
+        cluster.cli().require("backup", "save", saved);
+        cluster.cli().require("backup", "rewind", saved, rewound.toString());
+        assertThat(cluster.cli()
+                        .run("backup", "rewind", rewound.toString(), saved)
+                        .err())
+                .contains("already exists");
+        assertThat(cluster.cli()
+                        .run("backup", "rewind", rewound.toString(), saved + "2")
+                        .err())
+                .contains("nothing to rewind");
+        for (ClusterNode node : cluster.all()) {
+            node.kill();
+            Folders.empty(node.storage());
+            cluster.restore(node, rewound);
+        }
+        cluster.startAll();
+        cluster.awaitAllReady();
+
+        assertThat(gateway.push("/job/sums", COUNT).status()).isEqualTo(200);
+        Exposition shown = Exposition.parse(cluster.awaitEqualStates().text());
+        assertThat(shown.value("runs_total{instance=\"\",job=\"sums\"}")).isEqualTo(2);
+        assertThat(shown.samples().values())
+                .allMatch(value -> value < Instant.now().getEpochSecond() + 1);
+        Awaitility.await("the silent job is overdue")
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> gateway.get("/api/v2/jobs?job=backup").text().contains("\"state\":\"overdue\""));
+        cluster.cli().require("health");
+    }
+}

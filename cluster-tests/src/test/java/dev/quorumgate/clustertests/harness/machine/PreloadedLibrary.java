@@ -1,0 +1,23 @@
+package dev.quorumgate.clustertests.harness.machine;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Compiles a file of {@code src/test/c} for {@code LD_PRELOAD}. Skips the test where that cannot be done. */
+public final class PreloadedLibrary {
+    private PreloadedLibrary() {}
+
+    public static Path compile(TestRun run, String name) throws IOException, InterruptedException {
+        assumeTrue(Shell.has("cc"), "skipped: the program 'cc' (Debian: build-essential) is missing");
+        Path library = run.folder(name).resolve(name + ".so");
+        Path source = Build.root().resolve("cluster-tests/src/test/c/" + name + ".c");
+        Shell.require(List.of("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString()));
+        return library;
+    }
+}

@@ -1,0 +1,60 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.backup.BackupManifest;
+import dev.quorumgate.storage.backup.BackupReader;
+import dev.quorumgate.storage.backup.BackupWriter;
+import dev.quorumgate.storage.rocks.RecordCursor;
+import dev.quorumgate.storage.rocks.RewoundRecords;
+import dev.quorumgate.storage.rocks.StoreLoader;
+import dev.quorumgate.storage.rocks.TimeRewind;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/** Copies a backup without its future times. The result is an ordinary backup, so every way to restore one accepts it. */
+public final class BackupRewind {
+    private final Path file;
+    private final BackupManifest manifest;
+    private final Instant limit;
+    private final TimeRewind rewind;
+
+    /** Verifies a backup. Its times are limited to when it was taken, or to {@code now} if that clock was still ahead. */
+    public BackupRewind(Path file, Instant now) throws IOException {
+        BackupFile.Verified backup = BackupFile.verified(file);
+        this.file = file;
+        this.manifest = backup.facts().manifest();
+        this.limit = manifest.taken().isBefore(now) ? manifest.taken() : now;
+        this.rewind = new TimeRewind(
+                manifest.position().timeNanos(), ChronoUnit.NANOS.between(Instant.EPOCH, limit), backup.expiry());
+    }
+
+    /** By how much cluster time is ahead; zero if there is nothing to rewind. */
+    public Duration ahead() {
+        return Duration.ofNanos(Math.max(0, rewind.latestNanos() - rewind.limitNanos()));
+    }
+
+    /** Reads the file twice, because the state hash precedes the records from which it is computed. */
+    public void writeTo(OutputStream out) throws IOException {
+        Groups.Position position;
+        try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
+            position = StoreLoader.rehash("the store in '" + file + "'", manifest.clusterId(), rewound(reader, 0));
+        }
+        try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
+            BackupWriter writer =
+                    new BackupWriter(out, manifest.rewound(position.timeNanos(), position.stateHash(), limit));
+            for (RecordCursor records = rewound(reader, position.stateHash()); records.next(); ) {
+                writer.record(records.key(), records.value());
+            }
+            writer.finish();
+        }
+    }
+
+    private RecordCursor rewound(BackupReader reader, long stateHash) {
+        return new RewoundRecords(new BackupFile.Cursor(reader), rewind, stateHash);
+    }
+}

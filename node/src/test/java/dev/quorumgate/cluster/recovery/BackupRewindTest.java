@@ -1,0 +1,144 @@
+package dev.quorumgate.cluster.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.RandomExports;
+import dev.quorumgate.state.apply.RandomLog;
+import dev.quorumgate.state.apply.RandomRunLog;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import dev.quorumgate.storage.backup.BackupReader;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.storage.rocks.StoreLoader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a rewound backup is the one that a correct clock would have produced. */
+class BackupRewindTest {
+    private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
+    private static final Instant FUTURE = NOW.plus(Duration.ofDays(30));
+
+    @TempDir
+    Path temp;
+
+    /** The ids of open runs are left out, because those of deleted groups stay as they are. */
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11})
+    void equalsTheStateOfTheSameLogAtTheTrueTime(int seed) throws IOException {
+        List<Batch> log = switch (seed % 3) {
+            case 0 -> new RandomLog(seed, 30).batchesWithHistory(80);
+            case 1 -> new RandomExports(seed, true).batches(150);
+            default -> new RandomRunLog(seed).batches(200);
+        };
+        Instant now = Instant.EPOCH
+                .plusNanos(log.get(log.size() - 1).proposedAtNanos())
+                .plus(Duration.ofDays(400));
+
+        Groups rewound =
+                rewound(replayed(log, ChronoUnit.NANOS.between(Instant.EPOCH, now.plus(Duration.ofDays(30)))), now);
+
+        assertThat(Instant.EPOCH.plusNanos(rewound.position().timeNanos())).isBetween(now.minusSeconds(1), now);
+        assertSame(rewound, replayed(log, rewound.position().timeNanos()), "Open\\[id=-?\\d+");
+    }
+
+    @Test
+    void keepsTotalsLevelsAndAgesAsIfTheClockHadBeenRight() throws IOException {
+        Groups rewound = rewound(sceneAt(FUTURE), NOW);
+
+        assertSame(rewound, sceneAt(Instant.EPOCH.plusNanos(rewound.position().timeNanos())), "source=[\\d.:]+");
+    }
+
+    @Test
+    void aFailureStaysLaterThanThePushBeforeIt() throws IOException {
+        try (JobScene scene = new JobScene(TestServer.with())) {
+            push(scene.at(FUTURE), "other", "# TYPE m gauge\nm 1\n");
+            push(scene.at(FUTURE), "etl", "a 1\n");
+            push(scene.at(FUTURE.plusSeconds(1)), "etl", "# TYPE m counter\nm 1\n");
+
+            Group group = rewound(scene.server.log.latest(), NOW).byKey().get(GroupingKey.ofJob("etl"));
+
+            assertThat(group.failure().timeNanos()).isGreaterThan(group.pushTimeNanos());
+        }
+    }
+
+    private static void assertSame(Groups actual, Groups expected, String ignored) {
+        Function<Groups, List<String>> lines = view -> Views.dump(view).stream()
+                .map(line -> line.replaceAll("stateHash=-?\\d+|" + ignored, ""))
+                .toList();
+        assertThat(lines.apply(actual)).containsExactlyElementsOf(lines.apply(expected));
+    }
+
+    private static Groups sceneAt(Instant time) throws IOException {
+        try (JobScene scene = new JobScene(TestServer.with())) {
+            push(scene.at(NOW.minusSeconds(60)), "earlier", "a 1\n");
+            TestServer server = scene.at(time);
+            push(server, "before-the-rules", "a 1\n");
+            server.rules("rules: [{match: '{}', aggregate: true, gauges: sum, expire_after: 1h, expected_every: 1h}]");
+            push(server, "sums", "# TYPE c counter\nc 1\n");
+            var level = TestExports.gauge("level", 5);
+            assertThat(server.ask(
+                                    "POST",
+                                    "/v1/metrics",
+                                    TestExports.request(TestExports.resource(
+                                                    "service.name=otlp service.instance.id=a", level))
+                                            .toByteArray(),
+                                    "Content-Type: application/x-protobuf")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(server.get("/ping/job/running/start").status()).isEqualTo(200);
+            assertThat(server.get("/ping/job/done/0").status()).isEqualTo(200);
+            return server.log.latest();
+        }
+    }
+
+    private static void push(TestServer server, String job, String body) throws IOException {
+        server.ask("PUT", "/metrics/job/" + job, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The first entry freezes cluster time. */
+    private static Groups replayed(List<Batch> log, long timeNanos) {
+        Groups groups = CommandExecutor.apply(
+                        Groups.EMPTY, new Batch(0, timeNanos, List.of(), LogFormat.READ_BY_ALL, OptionalLong.empty()))
+                .next()
+                .at(-1);
+        for (Batch batch : log) {
+            groups = CommandExecutor.apply(groups, batch).next();
+        }
+        return groups;
+    }
+
+    private Groups rewound(Groups groups, Instant now) throws IOException {
+        Path file = temp.resolve("ahead.qgb");
+        Backups.write(groups, file);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new BackupRewind(file, now).writeTo(out);
+        try (BackupReader reader = BackupReader.open(new ByteArrayInputStream(out.toByteArray()))) {
+            GroupStore.Content content = StoreLoader.load("rewound", Backups.CLUSTER, new BackupFile.Cursor(reader));
+            BackupFile.requireAsPromised(reader.manifest(), content);
+            return content.groups();
+        }
+    }
+}
