@@ -429,6 +429,19 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateMemberImpaired", alertstate="firing", severity="warning", job="quorumgate-nodes", member="n1"}', value: 1}
+  - name: one disk hangs half of the time, and another one only once
+    interval: 30s
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="impaired", member="n1"}', values: 'stale 1 stale 1 stale 1 stale 1 stale'}
+      - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n2", kind="impaired", member="n2"}', values: '_x4 1 stale'}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateMemberImpaired", alertstate="firing", severity="warning", job="quorumgate-nodes", member="n1"}', value: 1}
+      - {expr: ALERTS, eval_time: 9m, exp_samples: []}
   - name: a node has raised the alarm clock_skew
     interval: 1m
     input_series:

@@ -46,8 +46,8 @@ groups:
           description: Both leaders may acknowledge pushes, and scrapes return only the data of one of them.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateTwoLeaders.md'
       - alert: QuorumgateMemberImpaired
-        expr: max by (job, member) (quorumgate_alarm{kind="impaired"}) == 1
-        for: 1m
+        # For over a minute of the last five. With "for", a fault that comes and goes would never fire.
+        expr: max by (job, member) (count_over_time(quorumgate_alarm{kind="impaired"}[5m:5s])) > 12
         labels: {severity: warning}
         annotations:
           summary: Member {{ $labels.member }} of Quorumgate runs, but cannot do its part.
@@ -167,8 +167,8 @@ groups:
         expr: max by (job, member) (quorumgate_alarm{kind="clock_skew"}) == 1
         labels: {severity: warning}
         annotations:
-          summary: The clock of {{ $labels.member }} is wrong.
-          description: The clock differs from the leader's by more than half a second. If this member becomes the leader, push_time_seconds is wrong.
+          summary: The clock of {{ $labels.member }} or the cluster time is wrong.
+          description: The clock differs from the leader's, or cluster time is ahead of it. Push times and job states may be wrong; 'quorumgate alarm list' has the details.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateClockSkew.md'
       - alert: QuorumgateBadConfig
         expr: max by (job, member) (quorumgate_alarm{kind="bad_config"}) == 1
