@@ -69,6 +69,7 @@ public final class TrainingRun {
             System.err.println("the training run failed: " + e);
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         }
+        Logging.end();
         Runtime.getRuntime().halt(NodeExitCode.STOPPED.number());
     }
 

@@ -58,7 +58,7 @@ class ServiceManagerTest {
 
         cluster.startAll();
         listener.log().awaitSaying("READY=1 STATUS=node n1, one of 3");
-        assertThat(first.log().says("is ready")).isTrue();
+        first.log().awaitSaying("is ready");
 
         for (ClusterNode node : cluster.all()) {
             node.kill();

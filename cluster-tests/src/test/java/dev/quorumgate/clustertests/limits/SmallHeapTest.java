@@ -110,6 +110,7 @@ class SmallHeapTest {
             answer = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
         }
         assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        small.log().awaitSaying("it holds about this");
         assertThat(small.log().lines())
                 .anyMatch(line -> line.matches(".*it holds about this: .*groups [0-9.]+ MiB.*delete groups.*"));
     }

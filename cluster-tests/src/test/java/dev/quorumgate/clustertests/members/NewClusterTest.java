@@ -67,8 +67,7 @@ class NewClusterTest {
     void aSingleNodeRecordsTheFormatOnceBeforeItIsReady(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         ClusterNode node = cluster.node("n1");
-        assertThat(node.log().says("the cluster uses log format " + LogFormat.NEWEST))
-                .isTrue();
+        node.log().awaitSaying("the cluster uses log format " + LogFormat.NEWEST);
         String hash = cluster.awaitEqualStates().header("Quorumgate-State-Hash");
 
         assertThat(node.process().stop()).isZero();

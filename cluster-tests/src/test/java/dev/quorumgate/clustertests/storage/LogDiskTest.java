@@ -46,7 +46,6 @@ class LogDiskTest {
         Waiting.until(
                 "pushes are refused",
                 () -> node.gateway().push("/job/b", "m 1\n").status() == 507);
-        assertThat(node.log().linesOfThisLife())
-                .anyMatch(line -> line.contains("are free on the disk of '" + raft + "'"));
+        node.log().awaitSaying("are free on the disk of '" + raft + "'");
     }
 }

@@ -99,8 +99,7 @@ class UpgradeTest {
 
         Answer scrape = scrape();
         assertThat(scrape.text()).isEqualTo(Files.readString(version.resolve("data-scrape.txt")));
-        assertThat(node.log().says("the cluster uses log format " + LogFormat.NEWEST))
-                .isTrue();
+        node.log().awaitSaying("the cluster uses log format " + LogFormat.NEWEST);
         assertThat(gateway.push("/job/new", "new 1\n").status()).isEqualTo(200);
         Answer written = scrape();
         assertThat(node.stop()).isZero();

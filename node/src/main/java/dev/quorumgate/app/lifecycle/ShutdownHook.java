@@ -51,17 +51,20 @@ public final class ShutdownHook {
 
     private void stop(Runnable close, Runnable closeAtOnce) {
         Request request = asked.get();
-        if (request == null) {
-            logger.info("received SIGINT/SIGTERM; exiting gracefully...");
-            close.run();
-        } else if (request.code == NodeExitCode.STOPPED) {
-            logger.warn("received termination request via web service, exiting gracefully...");
-            close.run();
-        } else {
-            closeAtOnce.run();
-            Logging.endWith(logger, "stopped: " + request.reason);
+        try {
+            if (request == null) {
+                logger.info("received SIGINT/SIGTERM; exiting gracefully...");
+                close.run();
+            } else if (request.code == NodeExitCode.STOPPED) {
+                logger.warn("received termination request via web service, exiting gracefully...");
+                close.run();
+            } else {
+                closeAtOnce.run();
+                Logging.endWith(logger, "stopped: " + request.reason);
+            }
+        } finally {
+            Logging.end();
         }
-        Logging.end();
         // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.
         Runtime.getRuntime().halt((request == null ? NodeExitCode.STOPPED : request.code).number());
     }

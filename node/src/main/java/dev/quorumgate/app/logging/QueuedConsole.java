@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.AsyncAppenderBase;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  * Writes the log through Logback's asynchronous appender, so a reader that blocks stops no request. Lines are encoded first, which bounds the
  * queue in bytes: an event could keep any amount of memory reachable. Thread-safe.
  */
-final class QueuedConsole extends AppenderBase<ILoggingEvent> {
+final class QueuedConsole extends UnsynchronizedAppenderBase<ILoggingEvent> {
     static final int BYTES_MAX = 4 << 20;
 
     /** Each line counts as at least this size, which also bounds their number. */
@@ -64,7 +65,10 @@ final class QueuedConsole extends AppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
-        byte[] line = encoder.encode(event);
+        offer(encoder.encode(event)); // without the lock, because the text of an argument may need other locks
+    }
+
+    private synchronized void offer(byte[] line) {
         // A gap lasts until half of the queue is free, or a slow reader would get a warning with every line.
         if (queuedBytes.get() + weight(line) > (dropped.get() > reportedDrops ? BYTES_MAX / 2 : BYTES_MAX)) {
             dropped.incrementAndGet();

@@ -11,20 +11,20 @@ import java.util.List;
  */
 record FailoverRule(Duration electionTimeout, Duration pushTimeout) {
     /**
-     * A push waits for the fsync in progress and for its own, and under load for that of an earlier batch too. If only the third one exceeds
-     * its timeout, the election must be certain and quick. Otherwise a chance is enough.
+     * A push waits for the fsync in progress and for its own, and under load for that of an earlier batch too. A leader that still commits
+     * yields only to an election that is likely and quick. Otherwise a chance is enough.
      *
      * @param isBroken whether the leader has another fault than a slow disk
      */
     boolean isWorthIt(Duration sync, boolean isBroken, List<MemberStatus> others, int voters) {
         int quorum = QuorumSafety.majorityOf(voters);
-        if (isBroken || timesOut(sync.multipliedBy(2))) {
+        if (isBroken || timesOut(sync)) {
             // A candidate writes its own vote before its timeout starts.
             return votesWithin(electionTimeout, others) >= quorum - 1;
         }
         return timesOut(sync.multipliedBy(3))
                 && !timesOut(electionTimeout.multipliedBy(2))
-                && votesWithin(electionTimeout.dividedBy(2), others) >= quorum;
+                && votesWithin(electionTimeout.multipliedBy(2).dividedBy(3), others) >= quorum;
     }
 
     private boolean timesOut(Duration wait) {

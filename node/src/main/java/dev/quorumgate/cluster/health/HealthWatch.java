@@ -90,7 +90,11 @@ public final class HealthWatch implements Closeable {
         rule.tick(slowDisk(diskWait).or(() -> fault), mustLead, others, voters);
 
         Participation now = new Participation(
-                rule.impairment(), rule.isAside(), links.unreachable(others), diskWait, disk.latency());
+                rule.impairment(),
+                rule.isAside(),
+                links.unreachable(others),
+                diskWait,
+                others.isEmpty() ? Duration.ZERO : sync);
         node.setParticipation(now);
         lasting = rule.isLasting() ? now : Participation.FULL;
     }

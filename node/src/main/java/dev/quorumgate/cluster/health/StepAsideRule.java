@@ -91,10 +91,7 @@ final class StepAsideRule {
                         >= QuorumSafety.majorityOf(voters));
     }
 
-    /** A voter stops counting with its first missed response, because an election may then need this node. */
     static Stream<NodeReport> ofVoters(List<MemberStatus> others) {
-        return others.stream()
-                .filter(other -> other.isVoter() && other.answers())
-                .flatMap(voter -> voter.recent().stream());
+        return others.stream().filter(MemberStatus::isVoter).flatMap(voter -> voter.recent().stream());
     }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param isAside whether it only replicates, and neither leads nor votes, because the others are a healthy majority
  * @param unreachable the members to which it cannot connect
  * @param diskWait how long a write has waited for the disk so far
- * @param syncLatency how long recent test writes took
+ * @param syncLatency the same, or the time of recent writes if that is longer
  */
 public record Participation(
         Optional<Impairment> impairment,

@@ -25,7 +25,6 @@ public record MemberStatus(
         long steadySinceNanos,
         boolean answers,
         Optional<Duration> silence,
-
         boolean isLeaderless) {
     /** Members poll each other once a second, and a single late response does not matter. */
     public static final Duration RECENT = Duration.ofSeconds(3);

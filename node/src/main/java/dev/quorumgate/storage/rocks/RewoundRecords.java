@@ -122,8 +122,8 @@ public final class RewoundRecords implements RecordCursor {
                     RunCounter.idOfStart(key, rewind.time(start.getTimeNanos()), start.getId()));
         }
         GroupRecord.Pace pace = group.getPace();
-        if (pace.getLastNanos() > rewind.limitNanos()) {
-            group.getPaceBuilder().setPauseSeconds(rewind.pause(pace.getPauseSeconds()));
+        if (pace.getLastNanos() > rewind.limitNanos() && pace.getPauseSeconds() >= rewind.aheadSeconds()) {
+            group.getPaceBuilder().setPauseSeconds((int) (pace.getPauseSeconds() - rewind.aheadSeconds()));
         }
         if (group.hasRemains()) {
             GroupRecord.Remains.Builder remains = group.getRemainsBuilder();
@@ -147,8 +147,15 @@ public final class RewoundRecords implements RecordCursor {
 
     private byte[] ledger(LedgerRecord.Builder ledger) {
         for (int id = 0; id < ledger.getOpenCount(); id += 3) {
-            ledger.setOpen(id, newRunIds.getOrDefault(ledger.getOpen(id), ledger.getOpen(id)));
-            ledger.setOpen(id + 1, rewind.deadline(ledger.getOpen(id + 1)));
+            Long newId = newRunIds.get(ledger.getOpen(id));
+            // A run that started before the jump has its true deadline.
+            if (newId == null || newId != ledger.getOpen(id)) {
+                ledger.setOpen(id, newId == null ? ledger.getOpen(id) : newId);
+                ledger.setOpen(id + 1, rewind.deadline(ledger.getOpen(id + 1)));
+            }
+        }
+        if (ledger.getLongestSeconds() > rewind.aheadSeconds()) {
+            ledger.clearLongestSeconds();
         }
         return bytes(ledger.build());
     }
@@ -196,9 +203,11 @@ public final class RewoundRecords implements RecordCursor {
             return history(job);
         }
         if (record instanceof RunRecord run) {
+            boolean spansTheJump =
+                    run.getStartNanos() <= rewind.limitNanos() && run.getTimeNanos() > rewind.limitNanos();
             return run.toBuilder()
                     .setTimeNanos(rewind.time(run.getTimeNanos()))
-                    .setStartNanos(rewind.relative(run.getStartNanos(), run.getTimeNanos()))
+                    .setStartNanos(spansTheJump ? 0 : rewind.relative(run.getStartNanos(), run.getTimeNanos()))
                     .build();
         }
         Message.Builder next = record.toBuilder();

@@ -41,10 +41,9 @@ public record TimeRewind(long latestNanos, long limitNanos, ExpiryClock expiry) 
         return nanos > limitNanos ? time(otherNanos) - (otherNanos - nanos) : time(nanos);
     }
 
-    /** Takes the jump of the clock out of a pause that is long enough to contain it. */
-    int pause(int seconds) {
-        long jump = (latestNanos - limitNanos) / SECOND;
-        return seconds >= jump ? (int) (seconds - jump) : seconds;
+    /** A duration of this length may contain the jump of the clock. */
+    long aheadSeconds() {
+        return (latestNanos - limitNanos) / SECOND;
     }
 
     /** The expiry clock moves as a whole with its start, so ages stay. A reading from before its start must remain before it. */

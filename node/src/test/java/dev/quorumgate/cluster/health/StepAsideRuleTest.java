@@ -53,11 +53,12 @@ class StepAsideRuleTest {
     }
 
     @Test
-    void returnsAsSoonAsAnotherVoterIsMissing() {
+    void returnsIfAnotherVoterMissesSeveralPolls() {
         assertThat(isAsideAfter(3, SICK, n2, n3)).isTrue();
 
         reports.fail("n3");
-        assertThat(isAsideAfter(1, SICK, n2)).isFalse();
+        assertThat(isAsideAfter(2, SICK, n2)).isTrue();
+        assertThat(isAsideAfter(2, SICK, n2)).isFalse();
     }
 
     @Test

@@ -84,6 +84,26 @@ class BackupRewindTest {
         }
     }
 
+    @Test
+    void theJumpIsPartOfNoDurationPauseOrDeadline() throws IOException {
+        try (JobScene scene = new JobScene(TestServer.with())) {
+            for (String ping : List.of("ended/0", "ended/start", "open/start")) {
+                scene.at(NOW.minusSeconds(600)).get("/ping/job/" + ping);
+            }
+            scene.at(FUTURE).get("/ping/job/ended/0");
+            Groups ahead = scene.server.log.latest();
+
+            Groups rewound = rewound(ahead, NOW);
+
+            Group ended = rewound.byKey().get(GroupingKey.ofJob("ended"));
+            assertThat(ended.pace().longestPauseSeconds()).isEqualTo(600);
+            assertThat(ended.runs().pings().last().orElseThrow().duration()).isEmpty();
+            assertThat(rewound.history().ledgers().of("ended").longestSeconds()).isZero();
+            assertThat(rewound.history().ledgers().of("open"))
+                    .isEqualTo(ahead.history().ledgers().of("open"));
+        }
+    }
+
     private static void assertSame(Groups actual, Groups expected, String ignored) {
         Function<Groups, List<String>> lines = view -> Views.dump(view).stream()
                 .map(line -> line.replaceAll("stateHash=-?\\d+|" + ignored, ""))

@@ -91,7 +91,8 @@ public final class ClusterCheck {
         QuorumSafety quorum = status.getQuorum();
         int before = findings.size();
         boolean hasLeader = !status.getLeader().isEmpty();
-        Optional<SlowElections> slowDisks = silent.costTheMajority() ? Optional.empty() : SlowElections.of(status);
+        Optional<SlowElections> slowDisks =
+                silent.costTheMajority() ? Optional.empty() : SlowElections.of(status, silent.voters());
         slowDisks.ifPresent(found -> found.report(hasLeader, findings));
         if (!hasLeader && (silent.costTheMajority() || isElecting())) {
             silent.addToVoters("no majority confirms a leader");
