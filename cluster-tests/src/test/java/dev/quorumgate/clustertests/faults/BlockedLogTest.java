@@ -27,8 +27,8 @@ class BlockedLogTest {
                 .leader();
         Gateway gateway = node.gateway();
 
-        for (int i = 0; i < 1500; i++) {
-            gateway.get("/" + "x".repeat(4000));
+        for (int i = 0; i < 12_000; i++) {
+            gateway.get("/" + "x".repeat(300));
         }
 
         assertThat(gateway.push("/job/a", "a 1\n").status()).isEqualTo(200);

@@ -52,6 +52,10 @@ class WrongClockTest {
         String saved = library.resolveSibling("saved.qgb").toString();
         Path rewound = library.resolveSibling("rewound.qgb");
         cluster.cli().require("backup", "save", saved);
+        assertThat(cluster.cli()
+                        .require("backup", "restore", saved, "--dry-run", "--storage.path=" + saved + ".data")
+                        .err())
+                .contains("backup rewind");
         cluster.cli().require("backup", "rewind", saved, rewound.toString());
         assertThat(cluster.cli()
                         .run("backup", "rewind", rewound.toString(), saved)

@@ -6,7 +6,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
 
 /**
- * Hides the warnings of Ratis that accompany a silent member, a change of the leader or a catch-up. The node logs those events itself. A
+ * Hides the warnings of Ratis that accompany a silent member, a change of the leader, a pause or a catch-up. Other lines report those events. A
  * warning that adds a cause, such as an unknown host or a rejected certificate, passes.
  */
 final class ExplainedWarnings extends Filter<ILoggingEvent> {
@@ -20,6 +20,7 @@ final class ExplainedWarnings extends Filter<ILoggingEvent> {
             "lastRpcResponseTime=",
             "is interrupted: java.lang.InterruptedException",
             "Failed to resetClient",
+            "Unexpected long sleep",
             "Timed out gracefully shutting down connection",
             "CANCELLED: RST_STREAM",
             "UNAVAILABLE: Network closed",

@@ -35,8 +35,9 @@ final class SilentMembers {
             } else if (silent.add(follower.getPeerId())) {
                 logger.atWarn()
                         .addKeyValue("member", name)
-                        .log("a member does not answer; start it, or check the network. If its data is lost, run"
-                                + " 'quorumgate member replace'");
+                        .log(
+                                "a member does not answer; start it, or check its disk and the network. If its data is lost, run"
+                                        + " 'quorumgate member replace'");
             }
         }
     }

@@ -5,11 +5,13 @@ import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.cluster.recovery.Restore;
+import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.gateway.rules.UserReview;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,17 @@ final class BackupReport {
                 : Optional.of("warning: the access rules name " + UserReview.quoted(users)
                         + ", and a backup contains no passwords; add the --web.config.file of the old nodes to the"
                         + " start command, or clients get 403");
+    }
+
+    /** A warning if a cluster from this backup would have its time frozen. */
+    static Optional<String> futureTimes(BackupFile.Facts facts) {
+        Duration ahead = Duration.between(
+                Instant.now(),
+                Instant.EPOCH.plusNanos(facts.manifest().position().timeNanos()));
+        return ahead.toMinutes() < 1
+                ? Optional.empty()
+                : Optional.of("warning: the cluster time in this backup is " + Quantities.shortText(ahead)
+                        + " ahead of this machine's clock; see 'quorumgate backup rewind --help'");
     }
 
     static void requireFile(Path file) {

@@ -74,6 +74,7 @@ public final class BackupRestoreVerb extends Verb {
                     .fact(
                             "start_command",
                             Cell.of(restore.startLine(new StartLine(List.of())).toString())));
+            BackupReport.futureTimes(restore.facts()).ifPresent(this::say);
             BackupReport.neededUsers(restore)
                     .ifPresent(warning -> say(warning + ". For a rehearsal, restore with --without-rules"));
         } catch (RefusedForSafetyException e) {

@@ -118,7 +118,7 @@ public final class ClusterCheck {
             findings.error(QUORUM, "cluster", missingVotes.get(), "give the others a vote: member promote");
         } else if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
             silent.addToVoters(healthy);
-        } else if (isAtRisk) {
+        } else if (isAtRisk && (hasLeader || slowDisks.isEmpty())) {
             findings.error(
                     QUORUM,
                     "cluster",
