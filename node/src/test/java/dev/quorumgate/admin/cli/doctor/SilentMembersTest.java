@@ -103,6 +103,7 @@ class SilentMembersTest {
         for (int i = 1; i <= voters; i++) {
             MemberAddress member = MemberAddress.newBuilder()
                     .setName("n" + i)
+                    .setPeerId("n" + i)
                     .setRaftAddress("127.0.0." + i + ":9191")
                     .setAdminAddress("127.0.0." + i + ":9192")
                     .build();
