@@ -10,7 +10,7 @@
 <div class="found">
 <p><strong>${Format.count(page.groups(), "deleted group")}</strong>@if(page.series() > 0) and <strong>${Format.count(page.series())} deleted series</strong>@endif can be restored</p>
 @if(page.paging().total() > 1 && page.mayRestoreAll())
-<button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-count="${Long.toString(page.groups())}" data-series="${Long.toString(page.series())}">Restore all${page.series() > 0 ? "" : " " + Format.count(page.groups())}…</button>
+<button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-warning="${page.jumps().warning()}" data-count="${Long.toString(page.groups())}" data-series="${Long.toString(page.series())}">Restore all${page.series() > 0 ? "" : " " + Format.count(page.groups())}…</button>
 @endif
 </div>
 @if(page.rows().isEmpty())
@@ -31,6 +31,9 @@
 @endif
 @if(row.groups() > row.named().size())
 <span class="muted">and ${Format.count(row.groups() - row.named().size())} more</span>
+@endif
+@if(page.jumps().byDeletion().containsKey(row.id()))
+<div><span class="tag warning">totals will jump</span> <span class="muted"><span class="mono">${Format.label(page.jumps().byDeletion().get(row.id()), 80)}</span> is in use again. After a restore, rate() and increase() show the deleted counts as new events.</span></div>
 @endif
 </th>
 <td>@template.time(frame = frame, time = row.time())</td>

@@ -440,6 +440,7 @@ async function restore(address) {
     newer || result.series_pushed_again ? ` ${groupsAndSeries(newer, result.series_pushed_again)} already had a newer push.` : "",
     skipped ? ` ${groups(skipped)} skipped. ${reason}` : "",
     result.series_skipped ? ` ${series(result.series_skipped)} skipped: ${result.series_reason}` : "",
+    result.warning ? ` Warning: ${result.warning}.` : "",
   ];
 }
 
@@ -455,7 +456,7 @@ function restoreAll(button) {
   const question = {
     action: `Restore ${groupsAndSeries(Number(button.dataset.count), Number(button.dataset.series))}`,
     subject: searchIn(address) || "All groups in the trash",
-    text: "This includes groups that jobs have deleted themselves.",
+    text: `This includes groups that jobs have deleted themselves.${button.dataset.warning ? ` Warning: ${button.dataset.warning}.` : ""}`,
   };
   confirmed(() => question, () => restore(address));
 }

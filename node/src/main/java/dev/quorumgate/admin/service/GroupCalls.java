@@ -17,7 +17,6 @@ import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.GroupSize;
 import dev.quorumgate.gateway.query.Search;
-import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.scrape.GroupText;
 import dev.quorumgate.metrics.format.NameRules;
@@ -134,18 +133,33 @@ final class GroupCalls {
                         ? OptionalLong.of(request.getExpectedCount())
                         : OptionalLong.empty(),
                 /* meansAnyJob= */ true);
-        Client client = Operators.client();
         DeleteGroupsReply.Builder reply = DeleteGroupsReply.newBuilder();
+        Selected selected = select(view(deadline), deletion, request.getDryRun(), reply);
         if (request.getDryRun()) {
-            List<Group> matching =
-                    deletions.previewGroups(client, view(deadline), deletion).groups();
-            matching.stream().limit(NAMED_MAX).forEach(group -> reply.addMatching(summary(group)));
-            return reply.setGroups(matching.size()).build();
+            return reply.setGroups(selected.keys().size()).build();
         }
-        Outcome.Accepted deleted = deadline.await(deletions.deleteGroups(client, view(deadline), deletion));
+        Outcome.Accepted deleted = deadline.await(deletions.deleteGroups(Operators.client(), view(deadline), deletion));
+        // The deletion has succeeded even if its id cannot be read.
+        Groups after = reader.linearizable()
+                .exceptionally(failure -> Groups.EMPTY)
+                .completeOnTimeout(Groups.EMPTY, 2, TimeUnit.SECONDS)
+                .join();
+        DeletionService.deletionOf(selected.keys(), after, selected.sequence()).ifPresent(reply::setDeletion);
         return reply.setGroups(deleted.deletedGroups())
                 .setNotRestorable(Hint.NotRestorable.in(deleted))
                 .build();
+    }
+
+    /** It has no view, which would keep the deleted groups on a full heap. */
+    private record Selected(List<GroupingKey> keys, long sequence) {}
+
+    private Selected select(Groups view, GroupDeletion deletion, boolean isListed, DeleteGroupsReply.Builder reply) {
+        List<Group> matching =
+                deletions.previewGroups(Operators.client(), view, deletion).groups();
+        matching.stream().limit(isListed ? NAMED_MAX : 0).forEach(group -> reply.addMatching(summary(group)));
+        reply.setDisplaced(DeletionService.displacedBy(matching, view));
+        return new Selected(
+                matching.stream().map(Group::key).toList(), view.position().sequence());
     }
 
     WipeReply wipe(WipeRequest request, CallDeadline deadline) throws Exception {

@@ -30,8 +30,10 @@ final class TrashCalls {
     ListDeletionsReply list(TrashFilter filter, CallDeadline deadline) throws Exception {
         TrashQuery query = query(filter);
         TrashQuery.Found found = DeletionService.findInTrash(deadline.await(reader.linearizable()), query);
-        ListDeletionsReply.Builder reply =
-                ListDeletionsReply.newBuilder().setGroups(found.groups().size()).setSeries(found.series());
+        ListDeletionsReply.Builder reply = ListDeletionsReply.newBuilder()
+                .setGroups(found.groups().size())
+                .setSeries(found.series())
+                .setWarning(found.jumps().warning());
         found.deletions().stream()
                 .limit(TrashQuery.LISTED_MAX)
                 .forEach(deletion -> reply.addDeletionsBuilder()
@@ -67,6 +69,7 @@ final class TrashCalls {
                 .setSeriesRestored(restore.series())
                 .setSeriesPushedAgain(restore.seriesPushedAgain())
                 .setSeriesSkipped(restore.seriesSkipped())
+                .setWarning(restore.warning())
                 .setSeriesReason(restore.seriesReason())
                 .build();
     }

@@ -21,6 +21,7 @@ import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -180,7 +181,19 @@ public final class DeletionService {
                                 client.executor()));
     }
 
-    private static OptionalLong deletionOf(List<GroupingKey> keys, Groups view, long seenSequence) {
+    /** Counts the groups with an earlier version in the trash, which has room for only one version of each. */
+    public static long displacedBy(List<Group> groups, Groups view) {
+        long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+        return groups.stream()
+                .filter(Group::wasPushed)
+                .flatMap(group ->
+                        Stream.ofNullable(view.history().trash().byKey().get(group.key())))
+                .filter(earlier -> earlier.group().wasPushed() && !earlier.isExpired(nowNanos))
+                .count();
+    }
+
+    /** Returns the id of the first deletion after a sequence number that has moved one of these groups to the trash. */
+    public static OptionalLong deletionOf(List<GroupingKey> keys, Groups view, long seenSequence) {
         return keys.stream()
                 .flatMap(key -> Stream.ofNullable(view.history().trash().byKey().get(key)))
                 .mapToLong(DeletedGroup::deletion)

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.delete;
 
+import dev.quorumgate.gateway.query.JumpingTotals;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.command.Command;
@@ -15,6 +16,7 @@ import java.util.function.Function;
  * @param seriesSkipped number of series in the deletions that were refused, and stay in the trash
  * @param seriesReason why the first of these deletions was refused; empty if there is none
  * @param seriesPushedAgain number of series that were not restored, because a newer push has replaced their metric
+ * @param warning see {@link JumpingTotals#warning}
  */
 public record TrashRestore(
         Outcome.Restored groups,
@@ -22,7 +24,8 @@ public record TrashRestore(
         long series,
         long seriesSkipped,
         String seriesReason,
-        long seriesPushedAgain) {
+        long seriesPushedAgain,
+        String warning) {
     /**
      * Restores the groups first, because series need their group. Deletions of series are undone from the latest to the earliest.
      *
@@ -30,8 +33,8 @@ public record TrashRestore(
      */
     static CompletableFuture<TrashRestore> run(
             TrashQuery.Found found, PushRules rules, Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<TrashRestore> result = append.apply(Command.Restore.of(found.groups(), rules))
-                .thenApply(outcome -> ofGroups(outcome, found.pushedAgain()));
+        CompletableFuture<TrashRestore> result =
+                append.apply(Command.Restore.of(found.groups(), rules)).thenApply(outcome -> ofGroups(outcome, found));
         for (TrashQuery.SeriesDeletion deletion : found.seriesDeletions()) {
             Command command =
                     new Command.RestoreSeries(deletion.group(), deletion.id(), rules.checked(), rules.store());
@@ -41,11 +44,18 @@ public record TrashRestore(
         return result;
     }
 
-    private static TrashRestore ofGroups(Outcome outcome, int pushedAgain) {
+    private static TrashRestore ofGroups(Outcome outcome, TrashQuery.Found found) {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw RequestException.of(rejected);
         }
-        return new TrashRestore((Outcome.Restored) outcome, pushedAgain, 0, 0, "", 0);
+        return new TrashRestore(
+                (Outcome.Restored) outcome,
+                found.pushedAgain(),
+                0,
+                0,
+                "",
+                0,
+                found.jumps().warning());
     }
 
     private TrashRestore plus(TrashQuery.SeriesDeletion deletion, Outcome outcome) {
@@ -64,7 +74,8 @@ public record TrashRestore(
                 series + changed.series(),
                 seriesSkipped,
                 seriesReason,
-                seriesPushedAgain + changed.lost());
+                seriesPushedAgain + changed.lost(),
+                warning);
     }
 
     private TrashRestore skipping(TrashQuery.SeriesDeletion deletion, long count, Outcome.Rejected refusal) {
@@ -75,6 +86,7 @@ public record TrashRestore(
                 series,
                 seriesSkipped + count,
                 seriesSkipped > 0 ? seriesReason : reason,
-                seriesPushedAgain);
+                seriesPushedAgain,
+                warning);
     }
 }

@@ -78,7 +78,8 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
      * @param pushedAgain number of selected groups that are left out, because newer pushes have replaced all of them
      * @param seriesDeletions the latest first
      */
-    public record Found(List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions) {
+    public record Found(
+            List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions, JumpingTotals jumps) {
         public long series() {
             return seriesDeletions.stream().mapToLong(SeriesDeletion::series).sum();
         }
@@ -94,6 +95,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
         SortedMap<Long, Deletion> byId = new TreeMap<>(Comparator.reverseOrder());
         int pushedAgain = 0;
+        JumpingTotals jumps = new JumpingTotals(new TreeMap<>());
         for (Leaf<GroupingKey, DeletedGroup> leaf : view.history().trash().byKey()) {
             for (int i = 0; i < leaf.size(); i++) {
                 DeletedGroup group = leaf.value(i);
@@ -108,6 +110,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
                                     group.deletion(), id -> new Deletion(id, group.deletedAtNanos(), new ArrayList<>()))
                             .groups
                             .add(group.key());
+                    jumps.add(view, group);
                 }
             }
         }
@@ -117,11 +120,12 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
                 DeletedGroup part = leaf.value(i);
                 if (isCandidate(part, nowNanos) && selection.chooses(part.key()) && words.matches(part.group())) {
                     series.add(SeriesDeletion.of(part));
+                    jumps.add(view, part);
                 }
             }
         }
         Collections.reverse(series);
-        return new Found(List.copyOf(byId.values()), pushedAgain, series);
+        return new Found(List.copyOf(byId.values()), pushedAgain, series, jumps);
     }
 
     /** During an upgrade from log format 8, a restore still skips each group that has a newer push. */

@@ -26,6 +26,7 @@ public final class TrashV2 {
                     .forEach(deletion -> write(json, deletion, times));
             json.writeEndArray();
             json.writeNumberProperty("series_count", found.series());
+            writeWarning(json, found.jumps().warning());
             json.writeEndObject();
         });
     }
@@ -42,6 +43,7 @@ public final class TrashV2 {
             json.writeNumberProperty("series_pushed_again", restore.seriesPushedAgain());
             json.writeNumberProperty("series_skipped", restore.seriesSkipped());
             json.writeStringProperty("series_reason", restore.seriesReason());
+            writeWarning(json, restore.warning());
             json.writeEndObject();
         });
     }
@@ -71,5 +73,11 @@ public final class TrashV2 {
         });
         json.writeEndArray();
         json.writeEndObject();
+    }
+
+    private static void writeWarning(JsonGenerator json, String warning) {
+        if (!warning.isEmpty()) {
+            json.writeStringProperty("warning", warning);
+        }
     }
 }

@@ -68,6 +68,10 @@ public final class GroupDeleteVerb extends OnlineVerb {
             say("these are " + matching.getMatchingCount() + " of " + matching.getGroups()
                     + " groups; 'group list --limit=0' with the same --match shows all");
         }
+        if (matching.getDisplaced() > 0) {
+            say("warning: this would displace an earlier version of " + matching.getDisplaced()
+                    + " of these groups from the trash; to keep its totals, restore it first");
+        }
         if (isDryRun) {
             return ExitCode.DONE;
         }
@@ -80,6 +84,13 @@ public final class GroupDeleteVerb extends OnlineVerb {
         DeleteGroupsReply reply = endpoints.stub().deleteGroups(request.build());
         show(new Report().fact("deleted", Cell.of(reply.getGroups())));
         Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        if (reply.getDisplaced() > 0) {
+            say("warning: this has displaced an earlier version of " + reply.getDisplaced()
+                    + " of these groups from the trash; only a backup has that version now");
+        }
+        if (reply.getDeletion() != 0) {
+            say("to undo this within 24 hours: quorumgate group restore --deletion " + reply.getDeletion());
+        }
         if (reply.getGroups() == 0) {
             throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);
         }

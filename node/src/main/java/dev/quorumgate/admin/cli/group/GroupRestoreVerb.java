@@ -66,6 +66,7 @@ public final class GroupRestoreVerb extends OnlineVerb {
         if (isDryRun) {
             ListDeletionsReply found = endpoints.stub().listDeletions(filter.build());
             show(report(found));
+            warn(found.getWarning());
             long listed = found.getDeletionsList().stream()
                     .mapToLong(ListDeletionsReply.Deletion::getGroups)
                     .sum();
@@ -106,7 +107,14 @@ public final class GroupRestoreVerb extends OnlineVerb {
                     .fact("series_reason", Cell.of(reply.getSeriesReason()));
         }
         show(report);
+        warn(reply.getWarning());
         return reply.getSkipped() + reply.getSeriesSkipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+    }
+
+    private void warn(String warning) {
+        if (!warning.isEmpty()) {
+            say("warning: " + warning);
+        }
     }
 
     private Report report(ListDeletionsReply reply) {

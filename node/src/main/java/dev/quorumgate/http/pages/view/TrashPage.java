@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.gateway.query.JumpingTotals;
 import dev.quorumgate.gateway.query.Search;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -20,7 +21,14 @@ import java.util.stream.Collectors;
  * @param groups number of groups on all pages
  * @param series number of series on all pages that were deleted from groups
  */
-public record TrashPage(String search, List<Row> rows, Paging paging, long groups, long series, boolean mayRestoreAll) {
+public record TrashPage(
+        String search,
+        List<Row> rows,
+        Paging paging,
+        long groups,
+        long series,
+        boolean mayRestoreAll,
+        JumpingTotals jumps) {
     private static final int NAMED_MAX = 2;
 
     /**
@@ -85,7 +93,8 @@ public record TrashPage(String search, List<Row> rows, Paging paging, long group
                 found.groups().size(),
                 found.series(),
                 found.groups().stream().allMatch(mayRestore)
-                        && found.seriesDeletions().stream().allMatch(each -> mayRestore.test(each.group())));
+                        && found.seriesDeletions().stream().allMatch(each -> mayRestore.test(each.group())),
+                found.jumps());
     }
 
     /** Returns the request that restores the groups or series found in a deletion; in all deletions for an empty id. */

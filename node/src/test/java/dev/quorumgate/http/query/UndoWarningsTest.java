@@ -1,0 +1,66 @@
+package dev.quorumgate.http.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: an operator learns what an undo does to PromQL, and what a second deletion does to the trash. */
+class UndoWarningsTest {
+    private static final String SHOP = "--match={job=\"shop\"}";
+
+    @AutoClose
+    private JobScene scene;
+
+    @BeforeEach
+    void start() throws IOException {
+        scene = new JobScene(TestServer.with());
+        scene.ago("0S").rules("rules: [{match: '{}', aggregate: true}]");
+        push("errors_total{code=\"500\"} 100000\nqueue 1\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"errors_total{code=\"500\"}, true", "errors_total{code=\"404\"}, false", "queue, false"})
+    void warnsOnlyIfADeletedTotalIsInUseAgain(String series, boolean jumps) throws IOException {
+        String undo = scene.command("group", "delete", SHOP)
+                .err()
+                .split("hours: quorumgate ", 2)[1]
+                .strip();
+        push(series + " 5\n");
+
+        assertThat(List.of(
+                        scene.server.get("/trash").text(),
+                        scene.get("trash").toString(),
+                        scene.command("group", "restore", "--dry-run").err(),
+                        scene.command(undo.split(" ", -1)).err()))
+                .allMatch(text -> text.contains("increase()") == jumps);
+        assertThat(scene.samples("errors_total{code=\"500\""))
+                .singleElement()
+                .asString()
+                .endsWith(jumps ? " 100005" : " 100000");
+    }
+
+    @Test
+    void aSecondDeletionWarnsThatItDisplacesTheFirst() throws IOException {
+        assertThat(scene.command("group", "delete", SHOP).err()).doesNotContain("warning");
+        push("queue 2\n");
+
+        assertThat(scene.command("group", "delete", SHOP, "--dry-run").err()).contains("would displace");
+        assertThat(scene.command("group", "delete", SHOP).err()).contains("has displaced");
+    }
+
+    private void push(String body) throws IOException {
+        assertThat(scene.server
+                        .ask("POST", "/metrics/job/shop", body.getBytes(StandardCharsets.UTF_8))
+                        .status())
+                .isEqualTo(200);
+    }
+}
