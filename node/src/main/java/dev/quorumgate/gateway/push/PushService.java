@@ -267,13 +267,11 @@ public final class PushService {
      * Adds an OTLP export to the totals. Points that cannot be stored are part of the result. The future fails with {@link RequestException} if
      * the request is refused as a whole, or has to be repeated.
      */
-    public CompletableFuture<ExportResult> export(
-            Client client, OtlpEncoding encoding, String userAgent, RawBody body) {
-        return refusals.recordExport(client, storeAll(client, encoding, userAgent, body));
+    public CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
+        return refusals.recordExport(client, storeAll(client, encoding, body));
     }
 
-    private CompletableFuture<ExportResult> storeAll(
-            Client client, OtlpEncoding encoding, String userAgent, RawBody body) {
+    private CompletableFuture<ExportResult> storeAll(Client client, OtlpEncoding encoding, RawBody body) {
         ParseLimits.Usage usage = limits.usageOf(client);
         return Access.current(
                         reader,
@@ -282,9 +280,7 @@ public final class PushService {
                 .thenAccept(rights -> Access.refuse(rights.denialForAny(Right.PUSH)))
                 .thenCompose(allowed -> body.read().get())
                 .thenCompose(bytes -> usage.parse(
-                        bytes,
-                        () -> resources(
-                                client, encoding, userAgent, decode(client, bytes, body, usage::takeBody), usage)))
+                        bytes, () -> resources(client, encoding, decode(client, bytes, body, usage::takeBody), usage)))
                 .thenCompose(resources -> resources.stream()
                         .map(resource -> store(client, resource))
                         .reduce((earlier, later) -> earlier.thenCombine(later, ExportResult::plus))
@@ -298,11 +294,11 @@ public final class PushService {
     }
 
     private List<ResourceExport> resources(
-            Client client, OtlpEncoding encoding, String userAgent, PushBody body, ParseLimits.Usage usage) {
+            Client client, OtlpEncoding encoding, PushBody body, ParseLimits.Usage usage) {
         usage.takeBody(body.length()); // again, because the messages of the request take as much as its metrics
         List<ResourceExport> resources = new ArrayList<>();
         try {
-            for (ExportedResource resource : encoding.read(body.stream(), userAgent)) {
+            for (ExportedResource resource : encoding.read(body.stream())) {
                 resources.add(new ResourceExport(
                         resource,
                         resources.size(),

@@ -41,7 +41,6 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
     private static final Metadata.Key<String> IDEMPOTENCY_KEY = header("idempotency-key");
     private static final Metadata.Key<String> FORWARDED_FOR = header("x-forwarded-for");
-    private static final Metadata.Key<String> USER_AGENT = header("user-agent");
 
     private final OtlpReceiver receiver;
     private final Admission admission;
@@ -73,7 +72,6 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
                 .thenCompose(decision -> receiver.export(
                         client(decision, source, idempotencyKey, call, place),
                         OtlpEncoding.PROTOBUF,
-                        Objects.requireNonNullElse(headers.get(USER_AGENT), ""),
                         message.body(() -> call.request(1))));
         Futures.whenDone(response, (known, failure) -> {
             place.leave();

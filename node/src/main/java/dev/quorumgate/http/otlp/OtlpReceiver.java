@@ -17,9 +17,8 @@ import java.util.concurrent.CompletableFuture;
 public record OtlpReceiver(PushService service) {
 
     /** The future fails with {@link RequestException} if the export is refused as a whole. */
-    CompletableFuture<ExportMetricsServiceResponse> export(
-            Client client, OtlpEncoding encoding, String userAgent, RawBody body) {
-        return service.export(client, encoding, userAgent, body).thenApply(OtlpReceiver::response);
+    CompletableFuture<ExportMetricsServiceResponse> export(Client client, OtlpEncoding encoding, RawBody body) {
+        return service.export(client, encoding, body).thenApply(OtlpReceiver::response);
     }
 
     private static ExportMetricsServiceResponse response(ExportResult result) {

@@ -12,7 +12,6 @@ import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,7 +33,7 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
                                             ? "OTLP needs Content-Type: application/x-protobuf or application/json; the text of Prometheus goes to /metrics/job/JOB"
                                             : "this Content-Encoding is not supported; use gzip, or none"));
         }
-        ctx.future(() -> receiver.export(client, encoding.get(), Objects.requireNonNullElse(ctx.userAgent(), ""), body)
+        ctx.future(() -> receiver.export(client, encoding.get(), body)
                 .thenAccept(response -> OtlpAnswer.send(ctx, 200, response)));
     }
 

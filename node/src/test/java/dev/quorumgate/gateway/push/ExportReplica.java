@@ -30,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 /** A {@link PushService} in front of a {@link TestReplica}. Commands and outcomes pass through their encodings, as in a cluster. */
 public final class ExportReplica implements GroupsReader {
     public final TestReplica replica = new TestReplica();
-    public String userAgent = "";
     private final PushService service;
 
     public ExportReplica(long senderBytesMax) {
@@ -70,7 +69,7 @@ public final class ExportReplica implements GroupsReader {
                 () -> Client.Waited.NONE,
                 () -> false,
                 Runnable::run);
-        return service.export(client, encoding, userAgent, RawBody.of(ByteBuffer.wrap(body)))
+        return service.export(client, encoding, RawBody.of(ByteBuffer.wrap(body)))
                 .join();
     }
 

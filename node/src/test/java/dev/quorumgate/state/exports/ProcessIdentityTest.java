@@ -160,13 +160,12 @@ class ProcessIdentityTest {
     /** The sender restarts at 1,010, and marks that with a start that equals the time. */
     @ParameterizedTest
     @CsvSource({
-        "id=db:9187, OpenTelemetry Collector Contrib/0.130.0, 1030",
-        "id=db:9187 telemetry.sdk.name=opentelemetry url.scheme=http, '', 1030",
-        "id=p telemetry.sdk.name=opentelemetry, '', 2040",
-        "id=p, OTel-OTLP-Exporter-JavaScript/0.208.0, 2040"
+        "id=db:9187 http.scheme=http, 1030",
+        "id=db:9187 telemetry.sdk.name=opentelemetry url.scheme=http, 1030",
+        "id=p telemetry.sdk.name=opentelemetry, 2040",
+        "team=data, 2040"
     })
-    void aPointThatStartsAtItsTimeCountsOnlyFromAnSdk(String process, String userAgent, double expected) {
-        etl.node.userAgent = userAgent;
+    void aPointThatStartsAtItsTimeCountsUnlessItWasScraped(String process, double expected) {
         etl.export(process, millis(start), millis(etl.after(15)), counter("rows", CUMULATIVE, 1010));
         long restart = millis(etl.after(15));
         etl.export(process, restart, restart, counter("rows", CUMULATIVE, 1010));

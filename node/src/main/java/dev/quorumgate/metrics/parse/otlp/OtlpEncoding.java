@@ -37,10 +37,9 @@ public enum OtlpEncoding {
     /**
      * Returns the resources of a request that have points.
      *
-     * @param userAgent that of the request; it may be empty
      * @throws MalformedPushException if the body as a whole cannot be read
      */
-    public List<ExportedResource> read(InputStream body, String userAgent) throws MalformedPushException {
+    public List<ExportedResource> read(InputStream body) throws MalformedPushException {
         ExportMetricsServiceRequest request = this == JSON ? OtlpJson.read(body) : protobuf(body);
         if (request.getResourceMetricsCount() > RESOURCES_MAX) {
             throw new MalformedPushException(
@@ -49,7 +48,7 @@ public enum OtlpEncoding {
                     "send smaller batches");
         }
         return ExportedResource.markingSiblings(request.getResourceMetricsList().stream()
-                .map(resource -> ResourceReader.read(resource, userAgent))
+                .map(ResourceReader::read)
                 .filter(resource -> resource.points() > 0)
                 .toList());
     }

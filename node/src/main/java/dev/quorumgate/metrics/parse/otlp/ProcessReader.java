@@ -33,16 +33,13 @@ final class ProcessReader {
     private static final Pattern RANDOM =
             Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-[1467]\\p{XDigit}{3}-|\\p{XDigit}{24}");
 
-    /** The user agent of an exporter, or of a browser. An SDK whose resource was replaced has no other mark. */
-    private static final Pattern SDK = Pattern.compile("OTLP.Exporter|^Mozilla/", Pattern.CASE_INSENSITIVE);
-
     private final List<KeyValue> attributes;
     private final long resource;
     private final String id;
     private final String pid;
     private final boolean isRandom;
     private final boolean isUnique;
-    private final boolean isSdk;
+    private final boolean isScraped;
 
     private long cumulativeStart = Long.MAX_VALUE;
     private long deltaStart = Long.MAX_VALUE;
@@ -56,8 +53,7 @@ final class ProcessReader {
 
     private boolean hasRoundedDeltas = true;
 
-    /** @param userAgent that of the request; it may be empty */
-    ProcessReader(List<KeyValue> attributes, String userAgent) {
+    ProcessReader(List<KeyValue> attributes) {
         this.attributes = attributes;
         this.resource = Attributes.hash(attributes);
         this.id = value(OtlpNames.INSTANCE_ID) + value("faas.instance");
@@ -66,9 +62,7 @@ final class ProcessReader {
         this.isUnique = isRandom
                 || (!pid.isEmpty() && HOSTS.stream().anyMatch(key -> !value(key).isEmpty()));
         // A collector that scrapes copies the attributes of its target, and adds the scheme of its address.
-        this.isSdk = (!value("telemetry.sdk.name").isEmpty()
-                        || SDK.matcher(userAgent).find())
-                && (value("url.scheme") + value("http.scheme")).isEmpty();
+        this.isScraped = !(value("url.scheme") + value("http.scheme")).isEmpty();
     }
 
     /** Returns the value of an attribute; an empty text if there is none. */
@@ -152,7 +146,7 @@ final class ProcessReader {
             case CUMULATIVE -> cumulativeStart != Long.MAX_VALUE;
             case SIBLING -> false;
             case NANOSECONDS -> unit == 1 && cumulativeStart % MICROSECOND != 0;
-            case MARKS_UNKNOWN_STARTS -> unit == 1 || !isSdk;
+            case MARKS_UNKNOWN_STARTS -> unit == 1 || isScraped;
         };
     }
 

@@ -58,17 +58,17 @@ final class ResourceReader {
         dev.quorumgate.proto.client.Metric read() throws InvalidPointException;
     }
 
-    private ResourceReader(List<KeyValue> attributes, String userAgent) {
-        this.process = new ProcessReader(attributes, userAgent);
+    private ResourceReader(List<KeyValue> attributes) {
+        this.process = new ProcessReader(attributes);
         String namespace = process.value("service.namespace");
         String service = process.value("service.name");
         this.job = (namespace.isEmpty() ? "" : namespace + "/") + (service.isEmpty() ? NO_SERVICE : service);
         this.fingerprint = process.resource();
     }
 
-    static ExportedResource read(ResourceMetrics sent, String userAgent) {
+    static ExportedResource read(ResourceMetrics sent) {
         List<KeyValue> attributes = sent.getResource().getAttributesList();
-        ResourceReader reader = new ResourceReader(attributes, userAgent);
+        ResourceReader reader = new ResourceReader(attributes);
         for (ScopeMetrics scope : sent.getScopeMetricsList()) {
             long ofScope = Hash64.mix(Hash64.of(scope.getScope().toByteArray()), Hash64.of(scope.getSchemaUrl()));
             boolean isFlink = scope.getScope().getName().endsWith(FLINK_SCOPE);

@@ -254,6 +254,6 @@ class OtlpTranslationTest {
     }
 
     private static ExportedResource read(ExportMetricsServiceRequest request) throws MalformedPushException {
-        return OtlpEncoding.PROTOBUF.read(request.toByteString().newInput(), "").get(0);
+        return OtlpEncoding.PROTOBUF.read(request.toByteString().newInput()).get(0);
     }
 }
