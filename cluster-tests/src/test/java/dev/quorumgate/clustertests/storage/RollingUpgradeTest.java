@@ -117,6 +117,12 @@ class RollingUpgradeTest {
         cluster.cli().require("leader", "transfer", "n1");
         assertThat(cluster.node("n1").gateway().get("/ping/job/cron").status()).isEqualTo(200);
 
+        assertThat(cluster.cli()
+                        .runWith("rules: [{match: '{}', aggregate: true, gauges: last_run}]", "rules", "apply", "-")
+                        .exitCode())
+                .as("n3 cannot read this mode")
+                .isEqualTo(5);
+
         restart(cluster, cluster.node("n2"), older);
         cluster.awaitEqualStates();
         restart(cluster, cluster.node("n2"), Program.QUORUMGATE);

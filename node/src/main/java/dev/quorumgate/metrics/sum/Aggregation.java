@@ -62,6 +62,11 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         return at >= 0 && name.endsWith(last) && name.length() - last.length() >= at;
     }
 
+    /** Returns whether a gauge depends on which process has exported it. */
+    public boolean followsProcesses() {
+        return gauges.containsValue(GaugeMode.SUM) || gauges.containsValue(GaugeMode.LAST_RUN);
+    }
+
     GaugeMode modeOf(Optional<String> gaugeKey) {
         return gauges.getOrDefault(gaugeKey.orElse(OTHER_GAUGES), GaugeMode.LAST);
     }

@@ -9,7 +9,9 @@ public enum GaugeMode {
     MAX,
     MIN,
     /** Like {@link #LAST}, and the series that a push lacks are removed. */
-    REPLACE;
+    REPLACE,
+    /** Like {@link #REPLACE}, but all exports of one run count as one push. */
+    LAST_RUN;
 
     /** Returns whether metrics of this type are added up, whatever their mode is. */
     public static boolean isIgnoredFor(MetricType type) {
@@ -17,13 +19,17 @@ public enum GaugeMode {
     }
 
     public boolean keepsLastValue() {
-        return this == LAST || this == REPLACE;
+        return this == LAST || removesSeries();
+    }
+
+    public boolean removesSeries() {
+        return this == REPLACE || this == LAST_RUN;
     }
 
     /** Like PromQL, the maximum and the minimum ignore NaN. */
     double combine(double stored, double pushed) {
         return switch (this) {
-            case LAST, REPLACE -> pushed;
+            case LAST, REPLACE, LAST_RUN -> pushed;
             case SUM -> stored + pushed;
             case MAX -> Double.isNaN(stored) || pushed > stored ? pushed : stored;
             case MIN -> Double.isNaN(stored) || pushed < stored ? pushed : stored;

@@ -72,7 +72,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
 
     /** Returns whether the stored series that this lacks are to be removed. */
     public boolean replacesAll(MetricFamily stored) {
-        return mode == GaugeMode.REPLACE && !GaugeMode.isIgnoredFor(family.type()) && !isCounter(stored);
+        return mode.removesSeries() && !GaugeMode.isIgnoredFor(family.type()) && !isCounter(stored);
     }
 
     /** Without a stated type, the naming convention decides. */

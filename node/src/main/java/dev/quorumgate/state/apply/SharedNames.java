@@ -2,6 +2,7 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Distributions;
 import dev.quorumgate.metrics.sum.NotAddableException;
@@ -55,7 +56,7 @@ final class SharedNames {
             SharedFamily shared = withOtherType(push.families().get(i));
             if (shared != null) {
                 families = families == null ? new ArrayList<>(push.families()) : families;
-                families.set(i, fit(families.get(i), holders(shared, delta.presentKey(push.key()))));
+                families.set(i, fit(families.get(i), shared, delta.presentKey(push.key())));
             }
         }
         return families == null
@@ -82,7 +83,8 @@ final class SharedNames {
         return holders;
     }
 
-    private MetricFamily fit(MetricFamily pushed, List<Group> holders) throws NotAddableException {
+    private MetricFamily fit(MetricFamily pushed, SharedFamily shared, GroupingKey key) throws NotAddableException {
+        List<Group> holders = holders(shared, key);
         boolean exportsHaveBuckets = false;
         boolean mayConvert = true;
         for (int i = 0; i < holders.size() && !exportsHaveBuckets; i++) {
@@ -91,7 +93,7 @@ final class SharedNames {
             exportsHaveBuckets = held != null && Distributions.hasBuckets(held);
             mayConvert &= held != null && !Distributions.hasQuantiles(held);
         }
-        if (exportsHaveBuckets) {
+        if (exportsHaveBuckets || (!mayConvert && hasFormerSummaries(shared, key, holders))) {
             if (Distributions.hasQuantiles(decoded(pushed))) {
                 warnings.add(new Warning(Warning.Kind.NO_QUANTILES, pushed.name()));
             }
@@ -104,6 +106,29 @@ final class SharedNames {
             }
         }
         return pushed;
+    }
+
+    /**
+     * Summaries that became histograms stay so after the exports are gone, and must not block each other. They have no mark. But they have no
+     * buckets, and either belong to this sender, or another group has made their name a histogram.
+     */
+    private boolean hasFormerSummaries(SharedFamily shared, GroupingKey pushed, List<Group> holders)
+            throws NotAddableException {
+        if (shared.type() != MetricType.HISTOGRAM || !delta.format().recognizesFormerSummaries()) {
+            return false;
+        }
+        boolean isFound = lacksBuckets(delta.family(pushed, shared.name()));
+        for (int i = 0; i < holders.size() && !isFound; i++) {
+            GroupFamily held = Objects.requireNonNull(holders.get(i).families().get(shared.name()));
+            isFound = held.heldSince() > shared.holders().get(0).since() && lacksBuckets(held);
+        }
+        return isFound;
+    }
+
+    private boolean lacksBuckets(@Nullable GroupFamily held) throws NotAddableException {
+        return held != null
+                && held.metadata().type() == MetricType.HISTOGRAM
+                && !Distributions.hasBuckets(decoded(held.family()));
     }
 
     private void convert(Group holder, GroupFamily held) throws NotAddableException {

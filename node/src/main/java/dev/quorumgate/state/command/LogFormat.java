@@ -34,11 +34,14 @@ public final class LogFormat {
     /** A group keeps the settings of its pings, the hosts of its runs, and its pace. A run counts once. Checks can be retired. An undo merges. Large pushes are packed. */
     public static final int CHECKS = 9;
 
+    /** A gauge follows its process across exports. Summaries that became histograms do not block each other. */
+    public static final int PROCESS_GAUGES = 10;
+
     /** The highest format that the oldest compatible version reads. */
     public static final int READ_BY_ALL = MATCHING_LIMIT;
 
     /** The highest format that this version reads and writes. An entry with a higher one stops this node. */
-    public static final int NEWEST = CHECKS;
+    public static final int NEWEST = PROCESS_GAUGES;
 
     private LogFormat() {}
 

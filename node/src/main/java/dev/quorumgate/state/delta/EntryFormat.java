@@ -220,6 +220,21 @@ public final class EntryFormat {
         return number >= LogFormat.CHECKS;
     }
 
+    /** Whether any export keeps a process in its sums of gauges. In older entries, each series has to be sent again. */
+    public boolean gaugesFollowProcesses() {
+        return number >= LogFormat.PROCESS_GAUGES;
+    }
+
+    /** Whether summaries that were stored as histograms outlast the exports that caused it. In older entries, they block each other. */
+    public boolean recognizesFormerSummaries() {
+        return number >= LogFormat.PROCESS_GAUGES;
+    }
+
+    /** Whether the names of host metrics match as whole words. Older entries take {@code system_processed} for {@code system_process}. */
+    public boolean matchesHostMetricsByWord() {
+        return number >= LogFormat.PROCESS_GAUGES;
+    }
+
     /** Returns the {@link Groups#storedFormat} after the entry. */
     public int stored() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

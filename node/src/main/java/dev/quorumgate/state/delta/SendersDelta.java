@@ -121,6 +121,13 @@ public final class SendersDelta {
         return known == null ? null : known.values().get(key);
     }
 
+    /** Returns {@link Sender#seenNanos} as it was before this export; 0 for an unknown sender. */
+    public long seenNanos(long sender) {
+        work.spendExcused(EntryWork.Kind.SENDERS, POINT_STEPS, 0);
+        Sender known = history.senders().byId().get(sender);
+        return known == null ? 0 : known.seenNanos();
+    }
+
     /** Returns a sender whose values are no streams. See {@link Sender#startNanos}. */
     public Open notes(long id, long startNanos) {
         Open notes = senders.computeIfAbsent(id, any -> {

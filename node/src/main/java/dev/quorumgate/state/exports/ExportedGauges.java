@@ -27,7 +27,7 @@ public record ExportedGauges(Senders senders) {
         return ProcessTables.gaugeWriteIn(senders, key, name).equals(Optional.of(GaugeWrite.ADDED));
     }
 
-    /** Returns whether the current series of a cursor is a sum of levels that has the part of a silent process. */
+    /** Returns whether the current series of a cursor is a sum of levels with a part whose process may be silent. */
     public boolean needsRecount(String name, MetricCursor series, long nowNanos) {
         return ProcessTables.partsIn(senders, name, series.labels())
                 .filter(parts -> LevelSums.recent(parts, nowNanos).count() < parts.size())

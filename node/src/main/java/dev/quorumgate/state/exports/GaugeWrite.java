@@ -3,9 +3,9 @@ package dev.quorumgate.state.exports;
 import java.nio.ByteBuffer;
 
 /**
- * The export that has last replaced all series of a gauge, or one of the two constants.
+ * The export that has last written a gauge whose mode removes series, or one of the two constants.
  *
- * @param run see {@link KnownProcess#run}
+ * @param run see {@link KnownProcess#run}; for the mode {@code last_run}, {@link GaugeRun#startNanos}
  * @param timeNanos that of the export, which all its parts have
  */
 record GaugeWrite(long run, long timeNanos) {

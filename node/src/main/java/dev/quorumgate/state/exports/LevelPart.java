@@ -8,16 +8,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one series of one process contributes to a sum of levels.
  *
- * @param timeNanos the time of the log entry with its last export
+ * @param timeNanos the time of a log entry with an export of its process
+ * @param run see {@link GaugeRun.Owner#run}; 0 if only its own series renews the part
  */
-record LevelPart(long id, long timeNanos, double level) {
+record LevelPart(long id, long timeNanos, double level, long run) {
     static final int BYTES = 2 * Long.BYTES + Double.BYTES;
 
-    static List<LevelPart> decode(byte @Nullable [] encoded) {
+    static List<LevelPart> decode(byte @Nullable [] encoded, byte @Nullable [] runs) {
         List<LevelPart> parts = new ArrayList<>();
         ByteBuffer in = ByteBuffer.wrap(encoded == null ? new byte[0] : encoded);
         while (in.hasRemaining()) {
-            parts.add(new LevelPart(in.getLong(), in.getLong(), in.getDouble()));
+            long run = runs == null ? 0 : ByteBuffer.wrap(runs).getLong(Long.BYTES * parts.size());
+            parts.add(new LevelPart(in.getLong(), in.getLong(), in.getDouble(), run));
         }
         return parts;
     }
@@ -26,5 +28,15 @@ record LevelPart(long id, long timeNanos, double level) {
         ByteBuffer out = ByteBuffer.allocate(BYTES * parts.size());
         parts.forEach(part -> out.putLong(part.id).putLong(part.timeNanos).putDouble(part.level));
         return out.array();
+    }
+
+    static byte[] encodeRuns(List<LevelPart> parts) {
+        ByteBuffer out = ByteBuffer.allocate(Long.BYTES * parts.size());
+        parts.forEach(part -> out.putLong(part.run));
+        return out.array();
+    }
+
+    LevelPart at(long otherNanos) {
+        return new LevelPart(id, otherNanos, level, run);
     }
 }

@@ -17,7 +17,7 @@ public record LevelRecount(EntryContext entry, GroupingKey key) {
         Totals totals = entry.totals();
         SendersDelta senders = new SendersDelta(entry.history(), entry.work(), key.job(), entry.timeNanos());
         ExportedGauges gauges = new ExportedGauges(entry.history().senders());
-        LevelSums sums = new LevelSums(new ProcessTables(senders), entry.timeNanos(), warning -> {});
+        LevelSums sums = new LevelSums(new ProcessTables(senders), entry, warning -> {});
         SeriesTree series = totals.seriesOf(stored);
         SeriesTree found = series.among(chosen, totals::spend);
         MetricFamily.Builder changed = new MetricFamily.Builder();

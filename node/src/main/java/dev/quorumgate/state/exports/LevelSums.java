@@ -3,12 +3,13 @@ package dev.quorumgate.state.exports;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.PointPlace;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Gains;
 import dev.quorumgate.proto.client.Metric;
-import dev.quorumgate.state.senders.KnownProcess;
+import dev.quorumgate.state.entry.EntryContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,30 +17,38 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Adds up the last levels of the processes that have exported recently. Each sum is computed anew from its parts, so that a deletion or a forgotten
  * part leaves no lasting error. The constants belong to the format of the log.
  */
-record LevelSums(ProcessTables tables, long nowNanos, Consumer<Warning> warnings) {
+record LevelSums(ProcessTables tables, EntryContext entry, Consumer<Warning> warnings) {
     /** Prometheus too drops the series of a process after this time. */
     private static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
 
     private static final int PARTS_MAX = 10_000;
 
     /** Returns the sums to which these levels of a process belong, with the labels of their totals. */
-    MetricFamily of(KnownProcess process, PlacedPoints points, Aggregation aggregation) {
+    MetricFamily of(
+            GaugeRun.Owner owner, Predicate<PointPlace> isRepeated, PlacedPoints points, Aggregation aggregation) {
         String name = points.family().name();
-        SortedMap<PushedMetric, SortedMap<Long, Double>> byTotal = new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
+        SortedMap<PushedMetric, SortedMap<Long, LevelPart>> byTotal = new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
         MetricCursor point = points.family().cursor();
         for (int i = 0; point.nextMetric(); i++) {
             double level = Gains.decode(point.value()).getGauge().getValue();
+            PointPlace place = points.places().get(i);
+            LevelPart part = new LevelPart(
+                    ProcessTables.partId(owner, place),
+                    entry.timeNanos(),
+                    level,
+                    isRepeated.test(place) ? 0 : owner.run());
             byTotal.computeIfAbsent(
                             new PushedMetric(
                                     aggregation.labelsOfTotal(point.labels()), new byte[0], Optional.empty(), true),
                             any -> new TreeMap<>())
-                    .put(ProcessTables.partId(process, points.places().get(i)), level);
+                    .put(part.id(), part);
         }
         MetricFamily.Builder sums = new MetricFamily.Builder();
         byTotal.forEach((total, levels) -> sums.add(total.labels(), sum(name, total.labels(), levels)));
@@ -47,21 +56,19 @@ record LevelSums(ProcessTables tables, long nowNanos, Consumer<Warning> warnings
     }
 
     /** Replaces these parts of a sum, drops the old ones, and returns its value. A level of zero needs no part. */
-    byte[] sum(String name, List<Label> labels, SortedMap<Long, Double> levels) {
-        List<LevelPart> parts = new ArrayList<>();
-        levels.forEach((id, level) -> {
-            if (level != 0 && Double.isFinite(level)) {
-                parts.add(new LevelPart(id, nowNanos, level));
-            }
-        });
-        recent(tables.parts(name, labels), nowNanos)
+    byte[] sum(String name, List<Label> labels, SortedMap<Long, LevelPart> levels) {
+        List<LevelPart> parts = new ArrayList<>(levels.values());
+        parts.removeIf(part -> part.level() == 0 || !Double.isFinite(part.level()));
+        List<LevelPart> earlier = tables.parts(name, labels);
+        earlier.replaceAll(this::renewed);
+        recent(earlier, entry.timeNanos())
                 .filter(part -> !levels.containsKey(part.id()))
                 .forEachOrdered(parts::add);
         if (parts.size() > PARTS_MAX) {
             warnings.accept(new Warning(Warning.Kind.TOO_MANY_LEVELS, name));
         }
         List<LevelPart> kept = parts.subList(0, Math.min(parts.size(), PARTS_MAX));
-        tables.putParts(name, labels, kept);
+        tables.putParts(name, labels, kept, entry.format().gaugesFollowProcesses());
         double sum = 0;
         for (LevelPart part : kept) {
             sum += part.level();
@@ -71,7 +78,19 @@ record LevelSums(ProcessTables tables, long nowNanos, Consumer<Warning> warnings
         return value.build().toByteArray();
     }
 
-    static Stream<LevelPart> recent(List<LevelPart> latestFirst, long nowNanos) {
-        return latestFirst.stream().takeWhile(part -> nowNanos - part.timeNanos() <= RECENT_NANOS);
+    /** An export renews only its run, however many parts that has. A part catches up when it is about to be dropped. */
+    private LevelPart renewed(LevelPart part) {
+        if (part.run() == 0 || isRecent(part, entry.timeNanos())) {
+            return part;
+        }
+        return part.at(tables.lastExportNanos(part.run()));
+    }
+
+    static Stream<LevelPart> recent(List<LevelPart> parts, long nowNanos) {
+        return parts.stream().filter(part -> isRecent(part, nowNanos));
+    }
+
+    private static boolean isRecent(LevelPart part, long nowNanos) {
+        return nowNanos - part.timeNanos() <= RECENT_NANOS;
     }
 }

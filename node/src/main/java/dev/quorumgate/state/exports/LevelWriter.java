@@ -2,6 +2,7 @@ package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
+import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -27,6 +28,7 @@ record LevelWriter(
         GroupingKey key,
         ProcessTables tables,
         Match match,
+        GaugeRun run,
         ProcessPoints points,
         RunValues values,
         ExportedTotals totals) {
@@ -74,6 +76,9 @@ record LevelWriter(
         if (mode == GaugeMode.SUM) {
             return sum(stored, latest);
         }
+        if (mode == GaugeMode.LAST_RUN) {
+            return ofLastRun(stored, family, whole.map(Whole::isNew).orElse(true));
+        }
         if (mode != GaugeMode.REPLACE) {
             return set(stored, family, mode);
         }
@@ -100,13 +105,33 @@ record LevelWriter(
         return set(stored, family, last.equals(Optional.of(own)) ? GaugeMode.LAST : GaugeMode.REPLACE);
     }
 
+    /** The first write of a run removes the other series, unless they were written since its start, as by a parallel worker. */
+    private GroupFamily ofLastRun(@Nullable GroupFamily stored, MetricFamily family, boolean isNew)
+            throws NotAddableException {
+        ProcessTables.Table<String, GaugeWrite> writes = tables.gaugeWrites(key);
+        GaugeWrite last = writes.get(family.name()).orElse(GaugeWrite.SET);
+        long time = match.sent().timeNanos();
+        boolean isOfAnotherRun = last.run() != run.startNanos();
+        boolean isFromTheFuture = last.timeNanos() > entry.timeNanos() + ProcessPoints.AHEAD_NANOS_MAX;
+        // A retry must not bring back the series that a later run has removed.
+        if (stored != null && !isNew) {
+            return stored;
+        }
+        if (!match.sent().has(ExportingProcess.Trait.UNIQUE) && !run.isCumulative()) {
+            totals.warnings().accept(new Warning(Warning.Kind.UNKNOWN_RUN, family.name()));
+        }
+        boolean replaces = isOfAnotherRun && (last.timeNanos() < run.startNanos() || isFromTheFuture);
+        writes.put(family.name(), new GaugeWrite(run.startNanos(), replaces ? time : Math.max(time, last.timeNanos())));
+        return set(stored, family, replaces ? GaugeMode.REPLACE : GaugeMode.LAST);
+    }
+
     private GroupFamily sum(@Nullable GroupFamily stored, PlacedPoints latest) throws NotAddableException {
         if (match.sent().name() == 0 && match.sent().keys().byTime() == 0) {
             totals.warnings()
                     .accept(new Warning(Warning.Kind.AMBIGUOUS, latest.family().name()));
         }
-        MetricFamily sums = new LevelSums(tables, entry.timeNanos(), totals.warnings())
-                .of(match.process(), latest, totals.aggregation());
+        MetricFamily sums = new LevelSums(tables, entry, totals.warnings())
+                .of(run.owner(), place -> tables.isRepeated(match.process(), place), latest, totals.aggregation());
         return totals.add(stored, sums, GaugeMode.LAST, Increment.Origin.LEVEL);
     }
 

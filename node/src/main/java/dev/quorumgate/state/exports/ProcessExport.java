@@ -63,7 +63,12 @@ final class ProcessExport implements ExportAdder {
         this.match = ProcessSearch.find(tables, export, caller.sequence(), entry.timeNanos());
         this.points = new ProcessPoints(entry, senders, tables, match, this::warn);
         this.values = new RunValues(tables, match.process(), rules.conditionsOf(key, matching), entry.totals()::spend);
-        this.levels = new LevelWriter(entry, key, tables, match, points, values, totals);
+        GaugeRun run = GaugeRun.begunBy(match);
+        if (entry.format().gaugesFollowProcesses() && aggregation.followsProcesses()) {
+            run = tables.advanceGaugeRun(key, match);
+            senders.endAttempt(true); // a refused metric must not take that back
+        }
+        this.levels = new LevelWriter(entry, key, tables, match, run, points, values, totals);
     }
 
     private void warn(Warning warning) {
@@ -91,7 +96,8 @@ final class ProcessExport implements ExportAdder {
             return levels.write(stored, sent, temporality);
         }
         if (isLevel(stored, family, temporality)) {
-            if (entry.format().hasLevelsOfAnyType() && levelNames.isUnintended(family.name())) {
+            if (entry.format().hasLevelsOfAnyType()
+                    && levelNames.isUnintended(family.name(), entry.format().matchesHostMetricsByWord())) {
                 warn(new Warning(Warning.Kind.DEFAULT_LEVEL, family.name()));
             }
             return levels.write(stored, sent, temporality);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ProcessPoints {
 
     /** A point from a clock that is further ahead does not hold later ones back. */
-    private static final long AHEAD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
+    static final long AHEAD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
     private static final long MILLISECOND = 1_000_000;
 

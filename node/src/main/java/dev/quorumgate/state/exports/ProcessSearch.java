@@ -16,7 +16,7 @@ final class ProcessSearch {
     private static final long PID_GAP_NANOS_MAX = Duration.ofSeconds(150).toNanos();
 
     /** An earlier start is that of a host, or comes from a wrong clock. */
-    private static final long FIRST_EXPORT_NANOS_MAX = Duration.ofDays(1).toNanos();
+    static final long FIRST_EXPORT_NANOS_MAX = Duration.ofDays(1).toNanos();
 
     private final ProcessTables tables;
     private final Command.Export export;

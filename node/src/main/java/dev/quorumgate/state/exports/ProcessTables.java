@@ -32,6 +32,8 @@ final class ProcessTables {
 
     private static final long GAUGES = 2;
     private static final long STARTS = 3;
+    private static final long GAUGE_RUN = 4;
+    private static final long OWNERS = 5;
 
     /** The resources that send one series share this many places, so that a busy job needs no row for each of its processes. */
     private static final int START_PLACES = 256;
@@ -150,6 +152,14 @@ final class ProcessTables {
         return senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null;
     }
 
+    /** Returns whether a point covers the time of the previous one. Such a series is cumulative, and is in each export for as long as it exists. */
+    boolean isRepeated(KnownProcess process, PointPlace place) {
+        byte[] last = senders.peek(Hash64.mix(process.id(), LEVELS), place.series());
+        return last != null
+                && place.startNanos() != 0
+                && place.startNanos() < LastLevel.decode(last).timeNanos();
+    }
+
     /** Returns what the present run of a process has counted for each condition. */
     Table<FailureCondition, ConditionValues> conditionValues(KnownProcess process) {
         return new Table<>(
@@ -159,23 +169,49 @@ final class ProcessTables {
                 ConditionValues::encode);
     }
 
+    /** Adds an export to the run of its resource, and returns that run. This also keeps the process in its sums. */
+    GaugeRun advanceGaugeRun(GroupingKey key, Match match) {
+        long sender = match.sent().has(ExportingProcess.Trait.UNIQUE)
+                ? match.process().id()
+                : match.process().resource();
+        SendersDelta.Open row = senders.notes(Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender), 0);
+        byte[] known = row.get(GAUGE_RUN);
+        GaugeRun run =
+                known == null ? GaugeRun.begunBy(match) : GaugeRun.decode(known).after(match);
+        row.put(GAUGE_RUN, run.encode());
+        // A row that is opened is renewed, and so is not forgotten while the run lasts.
+        senders.notes(Hash64.mix(run.owner().run(), OWNERS), 0);
+        senders.notes(idOfGauges(key), 0);
+        return run;
+    }
+
+    /** Returns the time of the log entry with the last export of a {@link GaugeRun.Owner#run}; 0 if it is unknown. */
+    long lastExportNanos(long run) {
+        return senders.seenNanos(Hash64.mix(run, OWNERS));
+    }
+
     /** Returns the id of the {@link LevelPart} that a process has in the sum for a series. */
-    static long partId(KnownProcess process, PointPlace place) {
-        return Hash64.mix(process.id(), place.series());
+    static long partId(GaugeRun.Owner owner, PointPlace place) {
+        return Hash64.mix(owner.id(), place.series());
     }
 
-    /** Returns the parts of a sum of levels, the latest first. */
+    /** Returns the parts of a sum of levels, the last written first. */
     List<LevelPart> parts(String name, List<Label> labels) {
-        return LevelPart.decode(senders.notes(idOfSum(name, labels), 0).get(VALUE));
+        SendersDelta.Open row = senders.notes(idOfSum(name, labels), 0);
+        return LevelPart.decode(row.get(VALUE), row.get(OWNERS));
     }
 
-    /** The same in a view; empty if the series is no sum of levels. */
+    /** The same in a view, without their runs; empty if the series is no sum of levels. */
     static Optional<List<LevelPart>> partsIn(Senders all, String name, List<Label> labels) {
-        return valueIn(all, idOfSum(name, labels), VALUE).map(LevelPart::decode);
+        return valueIn(all, idOfSum(name, labels), VALUE).map(parts -> LevelPart.decode(parts, null));
     }
 
-    void putParts(String name, List<Label> labels, List<LevelPart> parts) {
-        senders.notes(idOfSum(name, labels), 0).put(VALUE, LevelPart.encode(parts));
+    void putParts(String name, List<Label> labels, List<LevelPart> parts, boolean withRuns) {
+        SendersDelta.Open row = senders.notes(idOfSum(name, labels), 0);
+        row.put(VALUE, LevelPart.encode(parts));
+        if (withRuns) {
+            row.put(OWNERS, LevelPart.encodeRuns(parts));
+        }
     }
 
     private static long idOfSum(String name, List<Label> labels) {

@@ -13,7 +13,7 @@ public final class ProcessTimes {
     public static Sender mapped(Sender row, LongUnaryOperator map) {
         SortedMap<Long, byte[]> changed = new TreeMap<>();
         byte[] value = row.values().get(ProcessTables.VALUE);
-        if (value != null && row.values().size() == 1) {
+        if (value != null) {
             changed.put(ProcessTables.VALUE, mapped(value, map));
         }
         return new Sender(
@@ -28,8 +28,8 @@ public final class ProcessTimes {
     /** A row does not name its table, but a process has an odd length. A {@link LastStart} may pass as a part, which can only cost a warning. */
     private static byte[] mapped(byte[] value, LongUnaryOperator map) {
         if (value.length % LevelPart.BYTES == 0) {
-            return LevelPart.encode(LevelPart.decode(value).stream()
-                    .map(part -> new LevelPart(part.id(), map.applyAsLong(part.timeNanos()), part.level()))
+            return LevelPart.encode(LevelPart.decode(value, null).stream()
+                    .map(part -> part.at(map.applyAsLong(part.timeNanos())))
                     .toList());
         }
         return value.length % 2 == 0

@@ -236,7 +236,7 @@ final class GroupMerge {
         GaugeMode mode = entry.format().mergesOnUndo()
                 ? new ExportedGauges(entry.history().senders()).modeOf(group.key(), present.family(), byRule.mode())
                 : byRule.mode();
-        if (mode == GaugeMode.REPLACE && byRule.replacesAll(present.family())) {
+        if (mode.removesSeries() && byRule.replacesAll(present.family())) {
             mergePlain(group, saved);
             return;
         }

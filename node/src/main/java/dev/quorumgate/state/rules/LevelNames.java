@@ -29,7 +29,13 @@ public record LevelNames(List<String> patterns, boolean isDefault) {
     }
 
     /** Returns whether a level is probably a program's own metric, which only the default has caught. */
-    public boolean isUnintended(String name) {
-        return isDefault && OF_HOSTS.stream().noneMatch(name::startsWith);
+    public boolean isUnintended(String name, boolean byWord) {
+        return isDefault
+                && OF_HOSTS.stream().noneMatch(start -> name.startsWith(start) && (!byWord || endsAWord(start, name)));
+    }
+
+    private static boolean endsAWord(String start, String name) {
+        String rest = name.substring(start.length()) + "_";
+        return start.endsWith("_") || rest.startsWith("_") || rest.startsWith("es_");
     }
 }

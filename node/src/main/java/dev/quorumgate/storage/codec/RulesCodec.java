@@ -110,6 +110,10 @@ public final class RulesCodec {
     /** Returns the lowest format in which all settings have their effect. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
         if (encoded.getRulesList().stream()
+                .anyMatch(rule -> rule.getGaugesMap().containsValue(GaugeMode.LAST_RUN.name()))) {
+            return LogFormat.PROCESS_GAUGES;
+        }
+        if (encoded.getRulesList().stream()
                 .anyMatch(rule -> rule.hasRunLabels() || rule.getGaugesMap().containsValue(GaugeMode.REPLACE.name()))) {
             return LogFormat.CHECKS;
         }

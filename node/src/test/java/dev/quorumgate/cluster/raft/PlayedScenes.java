@@ -32,6 +32,7 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
             "state.exports.ProcessIdentityTest",
             "state.exports.ProcessRunsTest",
             "state.exports.LevelsTest",
+            "state.exports.RebatchingTest",
             "state.exports.ChangingBucketsTest",
             "state.exports.SharedNamesTest",
             "state.exports.UndoOfExportsTest",

@@ -169,6 +169,105 @@ class LevelsTest {
         assertThat(etl.node.total("etl", "pause").getSummary().getSampleCount()).isOne();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "system.processed.files, 1",
+        "system.process.created, 0",
+        "system.processes.created, 0",
+        "system.uptime, 0"
+    })
+    void theMetricsOfAHostMatchAsWholeWords(String name, int warnings) {
+        assertThat(etl.run(counter(name, CUMULATIVE, 1))).hasSize(warnings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"team=data", "id=w%d", "host.name=h process.pid=%d"})
+    void aProcessStaysInASumWhileItExportsAnything(String resource) {
+        etl.rule("aggregate: true, gauges: sum");
+        for (int i = 0; i < 2; i++) {
+            etl.export(
+                    resource.formatted(i),
+                    start + 2L * i,
+                    etl.after(1),
+                    gauge("inflight", 8),
+                    counter("rows", CUMULATIVE, 1));
+        }
+        for (int minute = 1; minute <= 16; minute++) {
+            for (int i = 0; i < (minute <= 8 ? 2 : 1); i++) {
+                etl.export(resource.formatted(i), start + 2L * i, etl.after(1), counter("rows", CUMULATIVE, 1));
+            }
+            etl.node.replica.restart();
+            assertThat(recountAfter(60)).as("minute %d", minute).isEqualTo(minute < 12 ? 16 : 8);
+        }
+        assertThat(recountAfter(300)).isZero();
+    }
+
+    @Test
+    void aCumulativeSeriesThatIsNoLongerSentLeavesASum() {
+        etl.rule("aggregate: true, gauges: sum");
+        etl.export("id=a", start, etl.after(60), upDown("inflight", CUMULATIVE, 8));
+        etl.export("id=a", start, etl.after(60), upDown("inflight", CUMULATIVE, 7));
+        etl.export("id=a", start, etl.after(200), counter("rows", CUMULATIVE, 1));
+
+        assertThat(recountAfter(101)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"team=data, 0", "id=stable, 0", "host.name=h process.pid=1, 0", "id=%d, 86400"})
+    void aRestartEndsARunAtOnceEvenIfItsClockWasAhead(String resource, long aheadSeconds) {
+        etl.rule("aggregate: true, gauges: last_run");
+        for (int run = 0; run < 2; run++) {
+            long ahead = (1 - run) * aheadSeconds * ExportingJob.SECOND;
+            Metric.Builder tasks = Metric.newBuilder().setName("tasks");
+            tasks.getGaugeBuilder().addDataPoints(point(7, "state=s" + run));
+            etl.export(
+                    resource.formatted(run),
+                    etl.after(1) + ahead,
+                    etl.after(1) + ahead,
+                    tasks,
+                    counter("rows", CUMULATIVE, 1));
+        }
+
+        assertThat(tasksStored()).isOne();
+    }
+
+    @Test
+    void aPartFromBeforeTheUpgradeCountsOnce() {
+        ExportingJob old = new ExportingJob();
+        old.node.replica.useFormat(LogFormat.CHECKS);
+        old.rule("aggregate: true, gauges: sum");
+        old.export("id=a", start, old.after(1), upDown("inflight", CUMULATIVE, 8));
+        old.export("id=b", start + 2, old.after(1), upDown("inflight", CUMULATIVE, 8));
+        old.node.replica.useFormat(LogFormat.NEWEST);
+        old.export("id=a", start, old.after(60), upDown("inflight", CUMULATIVE, 3));
+
+        assertThat(old.value("inflight")).isEqualTo(11);
+    }
+
+    @Test
+    void theLastRunKeepsAllItsSeriesAndRemovesEarlierOnes() {
+        etl.rule("aggregate: true, gauges: last_run");
+        ExportMetricsServiceRequest earlier = tasks("a", start, List.of("dropped"));
+        etl.node.export(earlier);
+        for (String state : List.of("orders", "users", "items")) {
+            assertThat(etl.node
+                            .export(tasks("b", etl.after(7200), List.of(state)))
+                            .warnings())
+                    .isEmpty();
+            etl.node.replica.restart();
+        }
+        etl.node.export(earlier); // a retry
+
+        assertThat(tasksStored()).isEqualTo(3);
+    }
+
+    @Test
+    void theLastRunOfASenderWithoutAnIdIsAGuessWithAWarning() {
+        etl.rule("aggregate: true, gauges: last_run");
+
+        assertThat(etl.export("team=data", 0, start, gauge("tasks", 1))).containsExactly(Warning.Kind.UNKNOWN_RUN);
+    }
+
     @Test
     void theDefaultWarnsIfItCatchesTheCounterOfAProgram() {
         assertThat(etl.run(counter("system.logins", CUMULATIVE, 1))).containsExactly(Warning.Kind.DEFAULT_LEVEL);
@@ -204,9 +303,10 @@ class LevelsTest {
         assertThat(tasksStored()).isEqualTo(2500);
     }
 
-    @Test
-    void aPushReplacesAWholeGaugeButAddsToItsCounters() {
-        etl.rule("aggregate: true, gauges: replace");
+    @ParameterizedTest
+    @ValueSource(strings = {"replace", "last_run"})
+    void aPushReplacesAWholeGaugeButAddsToItsCounters(String mode) {
+        etl.rule("aggregate: true, gauges: " + mode);
         for (String state : List.of("stuck", "done")) {
             etl.node.replica.run(TestRules.put(
                     GroupingKey.ofJob("etl"),

@@ -7,11 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Goal: the timer that one team exports never makes the push of another team fail. */
 class SharedNamesTest {
@@ -89,5 +94,40 @@ class SharedNamesTest {
                 "# TYPE call histogram\ncall_bucket{le=\"+Inf\"} 3\ncall_sum 6\ncall_count 3\n"));
 
         assertThat(push(SUMMARY)).isInstanceOf(Outcome.Rejected.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, other, false", "10, other, true", "10, newcomer, false"})
+    void summariesKeepWorkingWhenTheHistogramIsDeleted(int formatBefore, String first, boolean areSums) {
+        ExportingJob job = new ExportingJob();
+        TestReplica replica = job.node.replica;
+        replica.useFormat(formatBefore);
+        job.rule("aggregate: " + areSums);
+        job.run(histogram("call", CUMULATIVE, buckets(List.of(2.0), List.of(1, 3))));
+        String body = areSums ? SUMMARY.replaceAll("call\\{.*\n", "") : SUMMARY;
+        List.of("other", "second").forEach(name -> replica.run(TestRules.put(GroupingKey.ofJob(name), body)));
+        replica.run(new Command.Delete(GroupingKey.ofJob("etl")));
+        replica.restart();
+        replica.useFormat(LogFormat.NEWEST);
+
+        for (String name : List.of(first, "second")) {
+            assertThat(replica.run(TestRules.put(GroupingKey.ofJob(name), body)))
+                    .isInstanceOf(Outcome.Accepted.class);
+            assertThat(job.node.total(name, "call").getHistogram().getSampleCount())
+                    .isEqualTo(areSums ? 6 : 3);
+        }
+    }
+
+    @Test
+    void aSummaryKeepsWorkingBesideAPushedHistogramWhenTheExportIsDeleted() {
+        timer(List.of(2.0));
+        etl.node.replica.run(TestRules.put(
+                GroupingKey.ofJob("buckets"),
+                "# TYPE call histogram\ncall_bucket{le=\"1\"} 3\ncall_sum 2\ncall_count 3\n"));
+        push(SUMMARY);
+        etl.node.replica.run(new Command.Delete(GroupingKey.ofJob("etl")));
+
+        assertThat(push(SUMMARY)).isInstanceOf(Outcome.Accepted.class);
+        assertThat(etl.node.total("buckets", "call").hasHistogram()).isTrue();
     }
 }
