@@ -1,4 +1,7 @@
 # Prometheus for three nodes behind a load balancer. docker/compose.yaml uses this file unchanged.
+#
+# Start Prometheus with --enable-feature=created-timestamp-zero-ingestion. Otherwise rate() and increase() miss the first
+# increment of each total, so a rare error counter shows nothing.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -7,11 +7,13 @@ import dev.quorumgate.clustertests.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -113,21 +115,26 @@ public final class ClientTools {
      * @param language {@code java}, {@code node} or {@code python}
      */
     public static List<String> exporter(String language) throws IOException, InterruptedException {
+        return exporter(language, "Export");
+    }
+
+    /** The same for another program, by the name of its Java class. */
+    public static List<String> exporter(String language, String program) throws IOException, InterruptedException {
+        String script = language + "/" + program.toLowerCase(Locale.ROOT);
         String sdk = fetch("otel-" + language);
         if (language.equals("java")) {
             Path folder = Files.createDirectories(Build.target().resolve("clients/otel"));
             String classPath = folder + ":" + sdk + "/*";
-            compile("Export", classPath, folder);
-            return List.of(tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, "Export");
+            compile(program, classPath, folder);
+            return List.of(tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, program);
         }
         return language.equals("node")
                 ? List.of(
                         "env",
                         "NODE_PATH=" + sdk,
                         "node",
-                        CLIENTS.resolve("node/export.js").toString())
-                : List.of(
-                        sdk + "/bin/python", CLIENTS.resolve("python/export.py").toString());
+                        CLIENTS.resolve(script + ".js").toString())
+                : List.of(sdk + "/bin/python", CLIENTS.resolve(script + ".py").toString());
     }
 
     /** Returns the command for {@code Micrometer.java} with this argument. */
@@ -209,8 +216,10 @@ public final class ClientTools {
     }
 
     private static Path peer(String name, Map<String, String> environment) throws IOException, InterruptedException {
-        Shell.Result fetched =
-                Shell.run(List.of(Build.root().resolve("scripts/peers").toString(), name), environment, "");
+        List<String> command = new ArrayList<>(List.of("env"));
+        environment.forEach((variable, value) -> command.add(variable + "=" + value));
+        command.addAll(List.of(Build.root().resolve("scripts/peers").toString(), name));
+        Shell.Result fetched = Shell.run(command, Duration.ofMinutes(12)); // the Collector is compiled
         Fetched.require(fetched.succeeded(), fetched.output().strip());
         return fetched.output()
                 .lines()

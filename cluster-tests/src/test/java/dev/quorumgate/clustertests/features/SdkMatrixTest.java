@@ -1,0 +1,182 @@
+package dev.quorumgate.clustertests.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.OlderBuild;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Goal: a scrape has the true values of real SDKs, also behind a Collector with the configuration of the manual.
+ *
+ * <p>Method: each row is a job that runs twice, and prints lines of metric, table and value. Totals must be their sums, and the gauge must have the
+ * series of the second run. {@code -Dsdks.build=REVISION -Dsdks.gauges=MODE} runs the table on an earlier release.
+ */
+@Tag("long")
+@ClusterTest
+class SdkMatrixTest {
+    private static final String GAUGE = "size";
+    private static final List<String> METRICS = List.of("rows_total", "seen_total", "steps_(count|sum)", GAUGE);
+
+    /** Only a pause separates the runs of a sender with deltas and without an id. */
+    private static final Duration BETWEEN_RUNS = Duration.ofSeconds(151);
+
+    private final Map<String, Double> truth = new TreeMap<>();
+
+    private record Row(String language, String temporality, String resource, String route) {
+        String job() {
+            return String.join("-", language, temporality, resource, route);
+        }
+    }
+
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void eachCellHasItsTrueValue(TestRun run) throws Exception {
+        String revision = System.getProperty("sdks.build", "");
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .program(revision.isEmpty() ? Program.QUORUMGATE : OlderBuild.of(revision))
+                .start();
+        Gateway gateway = cluster.leader().gateway();
+        cluster.cli()
+                .applyRules("rules: [{match: '{}', aggregate: true, gauges: %s}]"
+                        .formatted(System.getProperty("sdks.gauges", "last_run")));
+        List<NodeProcess> collectors = new ArrayList<>();
+        Map<String, String> routes = new TreeMap<>(Map.of("direct", gateway.url()));
+        for (String route : List.of("batching", "splitting")) {
+            String address = "127.0.0.1:" + FreePorts.take();
+            collectors.add(collector(run, route, address, gateway));
+            routes.put(route, "http://" + address);
+        }
+        List<Row> rows = Stream.of("java", "python", "node")
+                .flatMap(language -> Stream.of("cumulative", "delta")
+                        .flatMap(temporality -> Stream.of("default", "custom")
+                                .flatMap(resource -> routes.keySet().stream()
+                                        .map(route -> new Row(language, temporality, resource, route)))))
+                .toList();
+
+        Map<Row, Instant> ended = new HashMap<>();
+        for (Row row : rows) {
+            copy(row, routes.get(row.route), "dropped", "orders");
+            ended.put(row, Instant.now());
+        }
+        truth.keySet().removeIf(series -> series.startsWith(GAUGE));
+        for (Row row : rows) {
+            Awaitility.await()
+                    .atMost(BETWEEN_RUNS.multipliedBy(2))
+                    .until(() -> Instant.now().isAfter(ended.get(row).plus(BETWEEN_RUNS)));
+            copy(row, routes.get(row.route), "orders", "users", "invoices");
+        }
+        for (NodeProcess collector : collectors) {
+            assertThat(collector.stop()).as("it has sent its queue").isZero();
+        }
+
+        Map<String, Double> scraped =
+                Exposition.parse(gateway.scrapePushed().text()).samples();
+        List<String> wrong = rows.stream()
+                .flatMap(row -> METRICS.stream()
+                        .filter(metric -> cell(truth, row, metric).isEmpty()
+                                || !cell(scraped, row, metric).equals(cell(truth, row, metric)))
+                        .map(metric -> "%s %s: %s instead of %s"
+                                .formatted(
+                                        row.job(),
+                                        metric,
+                                        cell(scraped, row, metric).values(),
+                                        cell(truth, row, metric).values())))
+                .toList();
+        wrong.forEach(run::note);
+        assertThat(wrong)
+                .as("%d wrong cells of %d", wrong.size(), rows.size() * METRICS.size())
+                .isEmpty();
+    }
+
+    private void copy(Row row, String endpoint, String... tables) throws Exception {
+        Shell.Result result = Shell.run(
+                Stream.concat(ClientTools.exporter(row.language, "Tables").stream(), Stream.of(tables))
+                        .toList(),
+                Map.of(
+                        "RESOURCE",
+                        row.resource,
+                        "OTEL_SERVICE_NAME",
+                        row.job(),
+                        "OTEL_EXPORTER_OTLP_ENDPOINT",
+                        endpoint,
+                        "OTEL_EXPORTER_OTLP_PROTOCOL",
+                        "http/protobuf",
+                        "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE",
+                        row.temporality),
+                "");
+        assertThat(result.succeeded()).as(result.output()).isTrue();
+        Pattern.compile("(?m)^(\\w+) (\\S+) (\\d+)$")
+                .matcher(result.output())
+                .results()
+                .forEach(line -> {
+                    String table = line.group(2).equals("-") ? "" : ",table=\"" + line.group(2) + "\"";
+                    truth.merge(
+                            "%s{instance=\"\",job=\"%s\"%s}".formatted(line.group(1), row.job(), table),
+                            Double.valueOf(line.group(3)),
+                            Double::sum);
+                });
+    }
+
+    private static Map<String, Double> cell(Map<String, Double> all, Row row, String metric) {
+        Map<String, Double> cell = new TreeMap<>(all);
+        cell.keySet()
+                .removeIf(Pattern.compile(metric + "\\{.*job=\"" + row.job() + "\".*")
+                        .asMatchPredicate()
+                        .negate());
+        return cell;
+    }
+
+    private static NodeProcess collector(TestRun run, String route, String address, Gateway gateway) throws Exception {
+        String manual = Files.readString(Build.root().resolve("docs/opentelemetry.md"))
+                .split("# Behind a Collector\n", 2)[1]
+                .split("```(yaml)?\n", 3)[1];
+        assertThat(manual).contains("batch: {}");
+        Path configuration = Files.writeString(
+                run.folder(route).resolve("collector.yml"),
+                manual.replace("localhost:4318", address)
+                        .replace("localhost:4317", "127.0.0.1:" + FreePorts.take())
+                        .replace("http://gateway:9091", gateway.url())
+                        .replace(
+                                "batch: {}",
+                                route.equals("splitting")
+                                        ? "batch: {send_batch_size: 2, send_batch_max_size: 2}"
+                                        : "batch: {timeout: 10s}"));
+        NodeProcess collector =
+                run.process(route, List.of(ClientTools.peer("otelcol").toString(), "--config=" + configuration));
+        collector.start();
+        Awaitility.await("the Collector listens")
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() ->
+                        new Gateway(URI.create("http://" + address)).get("/").status() > 0);
+        return collector;
+    }
+}
