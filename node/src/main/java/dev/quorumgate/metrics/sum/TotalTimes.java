@@ -10,7 +10,7 @@ import java.util.function.LongUnaryOperator;
 public final class TotalTimes {
     private TotalTimes() {}
 
-    /** @param map for Unix nanoseconds */
+    /** Applies a function of Unix nanoseconds. */
     public static Metric.Builder mapped(Metric total, LongUnaryOperator map) {
         Metric.Builder next = total.toBuilder();
         if (total.getCounter().hasCreatedTimestamp()) {
