@@ -53,7 +53,7 @@ class CompletionTest {
         assertThat(bash(script, "se")).containsExactly("serve");
         assertThat(bash(script, "serve", "--cluster.j")).containsExactly("--cluster.join");
         assertThat(bash(script, "sta")).containsExactly("status");
-        assertThat(bash(script, "backup", "")).containsExactlyInAnyOrder("save", "inspect", "verify", "restore");
+        assertThat(bash(script, "backup", "")).containsExactlyInAnyOrder("save", "inspect", "verify", "restore", "rewind");
         assertThat(bash(script, "import", "--dry")).containsExactly("--dry-run");
         assertThat(bash(script, "status", "--output", "j")).containsExactly("json");
         assertThat(bash(script, "completion", "f")).containsExactly("fish");
@@ -69,7 +69,7 @@ class CompletionTest {
                         .filter(word -> !word.startsWith("-"))
                         .toList());
         assertThat(fish(script, "quorumgate backup "))
-                .containsExactlyInAnyOrder("save", "inspect", "verify", "restore");
+                .containsExactlyInAnyOrder("save", "inspect", "verify", "restore", "rewind");
         assertThat(fish(script, "quorumgate serve --cluster.j")).containsExactly("--cluster.join");
         assertThat(fish(script, "quorumgate import --dry")).containsExactly("--dry-run");
         assertThat(fish(script, "quorumgate status --output j")).containsExactly("json");
