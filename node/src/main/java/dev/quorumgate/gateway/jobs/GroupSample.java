@@ -16,19 +16,21 @@ import org.jspecify.annotations.Nullable;
  * may be overdue, and the latest ones among those with equal facts. For one use.
  */
 final class GroupSample {
-    private static final int LATEST_MAX = 100;
+    static final int LATEST_MAX = 100;
     private static final int SILENT_MAX = 1000;
 
     /** The number of stored groups, and that of the checks that were left out: all of them, and those that may be overdue. */
     record Counts(int stored, int omitted, int omittedSilent) {}
 
     private final Silence silence;
+    private final int checksMax;
     private final List<GroupRuns> kept = new ArrayList<>();
     private final Map<GroupFacts, Alike> byFacts = new HashMap<>();
     private @Nullable Alike previous;
     private int stored;
 
-    private static final class Alike {
+    private final class Alike {
+        final int max;
         final GroupFacts facts;
         final List<GroupRuns> latest = new ArrayList<>();
         final FirstFew<GroupRuns> silent = new FirstFew<>(GroupRuns.OLDEST_FIRST, SILENT_MAX);
@@ -38,20 +40,22 @@ final class GroupSample {
 
         Alike(GroupFacts facts) {
             this.facts = facts;
+            this.max = facts.address() == 0 ? checksMax : LATEST_MAX;
         }
 
         /** Pods come in the order of time, for which a sort now and then is quicker than a heap. */
         void trim() {
-            if (latest.size() > LATEST_MAX) {
+            if (latest.size() > max) {
                 latest.sort(
                         Comparator.<GroupRuns>comparingLong(each -> each.group().lastRunNanos()));
-                latest.subList(0, latest.size() - LATEST_MAX).clear();
+                latest.subList(0, latest.size() - max).clear();
                 droppedBeforeNanos = latest.get(0).group().lastRunNanos();
             }
         }
     }
 
-    GroupSample(Silence silence) {
+    GroupSample(Silence silence, int checksMax) {
+        this.checksMax = checksMax;
         this.silence = silence;
     }
 
@@ -77,7 +81,7 @@ final class GroupSample {
         alike.count++;
         if (group.lastRunNanos() >= alike.droppedBeforeNanos) {
             alike.latest.add(new GroupRuns(group, presence, facts));
-            if (alike.latest.size() == 10 * LATEST_MAX) {
+            if (alike.latest.size() == 10 * alike.max) {
                 alike.trim();
             }
         }

@@ -26,9 +26,10 @@ import java.util.Optional;
  * @param lastOutput the latest failed run that has output, also if the job has recovered since
  * @param runningSince the start of a run that has not ended, and still may
  * @param runs the latest runs, the oldest one first
+ * @param reports the latest results of single groups, the newest one first; empty in a list of jobs
  * @param description what the job says about itself, whether a rule overrides it or not; the latest of its checks
  * @param explanation why it has its state, and what will end it
- * @param checks up to a hundred, with problems first; empty in a list of jobs
+ * @param checks the requested ones, with problems first; empty in a list of jobs
  */
 public record Job(
         String name,
@@ -42,6 +43,7 @@ public record Job(
         Optional<Fault> lastOutput,
         Optional<Instant> runningSince,
         List<PastRun> runs,
+        List<PastRun> reports,
         List<Runs.Warned> warnings,
         List<Flaky> flaky,
         Optional<Description> description,
@@ -67,6 +69,7 @@ public record Job(
             boolean isSilent,
             Optional<Instant> runningSince,
             List<PastRun> runs,
+            List<PastRun> reports,
             Optional<Description> description,
             List<Advice> advice) {}
 

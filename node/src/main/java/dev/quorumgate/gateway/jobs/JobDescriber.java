@@ -1,17 +1,22 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.common.tree.FirstFew;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.runs.Runs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -22,22 +27,22 @@ import java.util.stream.Stream;
  */
 record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, Predicate<GroupingKey> maySee) {
     private static final int NAMED_MAX = 20;
-    private static final int CHECKS_MAX = 100;
+    static final int CHECKS_MAX = 100;
+    private static final int REPORTS_MAX = 100;
 
-    Job withChecks() {
-        return job(CHECKS_MAX);
-    }
-
-    Job withoutChecks() {
-        return job(0);
-    }
-
-    private Job job(int checksMax) {
+    /** @param wanted selects the checks to describe, by position and address */
+    Job job(BiPredicate<Integer, GroupingKey> wanted) {
         JobFacts facts = verdict.facts();
         List<CheckRuns> checks = worstFirst();
         Job.State state = verdict.state();
         Optional<Job.Expectation> next = verdict.next().flatMap(this::shown);
-        List<PastRun> runs = runs(next);
+        List<CheckRuns> all = withTrashed();
+        List<PastRun> runs = runs(all, next);
+        List<Job.CheckState> described = IntStream.range(0, checks.size())
+                .filter(i -> wanted.test(i, checks.get(i).check().key().labels()))
+                .mapToObj(checks::get)
+                .map(check -> describe(check, verdict.checks().size() == 1 ? runs : runsOf(check)))
+                .toList();
         Optional<Fault> failure = verdict.latestFailure();
         return new Job(
                 facts.name(),
@@ -57,6 +62,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 failure.filter(fault -> !fault.output().isEmpty()).or(this::lastOutput),
                 checks.stream().flatMap(check -> check.runningSince().stream()).min(Comparator.naturalOrder()),
                 runs,
+                described.isEmpty() ? List.of() : reports(all),
                 warnings(),
                 checks.stream()
                         .flatMap(check -> verdict.flakinessOf(check).stream())
@@ -71,10 +77,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                         .map(new Explanations(verdict)::of)
                         .orElse(""),
                 checks.size() + facts.counts().omitted(),
-                checks.stream()
-                        .limit(checksMax)
-                        .map(check -> describe(check, verdict.checks().size() == 1 ? runs : runsOf(check)))
-                        .toList());
+                described);
     }
 
     private List<CheckRuns> worstFirst() {
@@ -106,6 +109,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 words.isSilent(check),
                 check.runningSince(),
                 runs,
+                reports(List.of(check)),
                 stated(check),
                 words.adviceFor(check));
     }
@@ -138,12 +142,34 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                         verdict.isExplained(expected)));
     }
 
-    private List<PastRun> runs(Optional<Job.Expectation> next) {
+    private List<CheckRuns> withTrashed() {
         List<CheckRuns> all = new ArrayList<>(verdict.checks());
         trashed.forEach(each -> all.add(new CheckRuns(
                 new Check(new CheckKey(each.key()), each.facts().policy(), Optional.empty(), List.of(each)),
                 verdict.facts(),
                 verdict.now())));
+        return all;
+    }
+
+    /** A successful push is left out if its group also sends pings, which report the same run. */
+    private static List<PastRun> reports(List<CheckRuns> checks) {
+        FirstFew<Report> latest = new FirstFew<>(Report.OLDEST_FIRST.reversed(), REPORTS_MAX);
+        for (CheckRuns check : checks) {
+            Set<GroupingKey> pinging = new HashSet<>();
+            check.reports().stream()
+                    .filter(each -> each.source() == Report.Source.PING)
+                    .forEach(each -> pinging.add(each.key()));
+            check.reports().stream()
+                    .filter(each -> each.isFailure()
+                            || (pinging.contains(each.key())
+                                    ? each.source() == Report.Source.PING
+                                    : each.source().hasRuns()))
+                    .forEach(latest::offer);
+        }
+        return latest.sorted().stream().map(List::of).map(RunStrip::runOf).toList();
+    }
+
+    private List<PastRun> runs(List<CheckRuns> all, Optional<Job.Expectation> next) {
         boolean hasSeveral = verdict.expectations().size() > 1;
         List<PastRun> runs = new RunStrip(all, verdict.facts().history().filter(any -> seesAll), next, verdict.now())
                 .ofJob(hasSeveral);

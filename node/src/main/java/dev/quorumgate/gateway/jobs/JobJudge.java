@@ -9,9 +9,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** Judges the jobs and groups of a view at one moment. The result depends on nothing else, so all nodes agree. For one thread. */
 public final class JobJudge {
+    /** {@link #page} can list at least this many checks of a job. */
+    public static final int PAGED_MAX = 5000;
+
     private final Groups view;
     private final JobReader reader;
     private final Instant now;
@@ -25,11 +29,20 @@ public final class JobJudge {
 
     /** Returns a job with its checks; empty if there is no such job. */
     public Optional<Job> job(String name) {
+        return job(name, GroupSample.LATEST_MAX, (position, address) -> position < JobDescriber.CHECKS_MAX);
+    }
+
+    /** Returns a job with the checks that are selected by position and address. */
+    public Optional<Job> page(String name, BiPredicate<Integer, GroupingKey> wanted) {
+        return job(name, PAGED_MAX, wanted);
+    }
+
+    private Optional<Job> job(String name, int checksMax, BiPredicate<Integer, GroupingKey> wanted) {
         return name.isEmpty()
                 ? Optional.empty()
-                : Optional.of(verdict(name))
+                : Optional.of(new Verdict(reader.read(name, checksMax, /* withAllGone= */ false), now))
                         .filter(Verdict::exists)
-                        .map(verdict -> describer(verdict).withChecks());
+                        .map(verdict -> describer(verdict).job(wanted));
     }
 
     /** Returns the keys to retire for a job, or for the check with this address. */
@@ -61,7 +74,7 @@ public final class JobJudge {
 
     /** Returns a job without its checks, for a list. */
     Job describe(String job) {
-        return describer(verdict(job)).withoutChecks();
+        return describer(verdict(job)).job((position, address) -> false);
     }
 
     private JobDescriber describer(Verdict verdict) {
@@ -70,7 +83,7 @@ public final class JobJudge {
     }
 
     Verdict verdict(String job) {
-        return new Verdict(reader.read(job), now);
+        return new Verdict(reader.read(job, GroupSample.LATEST_MAX, /* withAllGone= */ false), now);
     }
 
     public Groups view() {

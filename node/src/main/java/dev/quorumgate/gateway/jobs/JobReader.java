@@ -169,13 +169,9 @@ final class JobReader {
         return jobs;
     }
 
-    JobFacts read(String job) {
-        return read(job, /* withAllGone= */ false);
-    }
-
-    JobFacts read(String job, boolean withAllGone) {
+    JobFacts read(String job, int checksMax, boolean withAllGone) {
         List<GroupRuns> groups = new ArrayList<>();
-        GroupSample.Counts counts = sample(job, withAllGone).finish(groups);
+        GroupSample.Counts counts = sample(job, checksMax, withAllGone).finish(groups);
         RunLabels runLabels = new RunLabels(groups);
         Map<CheckKey, List<GroupRuns>> byAddress = new LinkedHashMap<>();
         groups.forEach(each -> byAddress
@@ -218,8 +214,8 @@ final class JobReader {
                 rules.document());
     }
 
-    private GroupSample sample(String job, boolean withAllGone) {
-        GroupSample sample = new GroupSample(silence);
+    private GroupSample sample(String job, int checksMax, boolean withAllGone) {
+        GroupSample sample = new GroupSample(silence, checksMax);
         visit(view.byKey(), job, (group, facts) -> sample.offer(group, GroupRuns.Presence.STORED, facts));
         visit(view.history().gone().byKey(), job, (group, facts) -> {
             GroupRuns gone = new GroupRuns(
@@ -318,7 +314,7 @@ final class JobReader {
     /** Returns all keys under which something is known about a job, or about one of its checks. */
     List<GroupingKey> keysOf(String job, Optional<GroupingKey> address) {
         List<GroupRuns> sample = new ArrayList<>();
-        sample(job, false).finish(sample);
+        sample(job, GroupSample.LATEST_MAX, false).finish(sample);
         RunLabels runLabels = new RunLabels(sample);
         Set<GroupingKey> keys = new TreeSet<>();
         BiConsumer<Group, GroupFacts> choose = (group, facts) -> {

@@ -53,7 +53,9 @@ public record RunPruner(
         view.history().gone().byKey().forEachEntry((key, group) -> needless.add(key));
         JobReader reader = new JobReader(view, Permissions.ALL, now);
         for (String job : needless.stream().map(GroupingKey::job).distinct().toList()) {
-            forEachNeeded(new Verdict(reader.read(job, /* withAllGone= */ true), now), needless::remove);
+            forEachNeeded(
+                    new Verdict(reader.read(job, GroupSample.LATEST_MAX, /* withAllGone= */ true), now),
+                    needless::remove);
         }
         try {
             if (needless.size() >= FORGOTTEN_MIN) {

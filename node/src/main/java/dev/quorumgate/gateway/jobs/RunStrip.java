@@ -276,7 +276,7 @@ final class RunStrip {
     }
 
     /** The latest failure speaks for a run, or else its latest report. */
-    private static PastRun runOf(List<Report> cell) {
+    static PastRun runOf(List<Report> cell) {
         Report shown =
                 Collections.max(cell, Comparator.comparing(Report::isFailure).thenComparing(Report.OLDEST_FIRST));
         Fault fault = shown.fault();
