@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  *
  * @param runId pairs a start with its end; empty if the client has sent none
  * @param host for display; empty if the client has sent none
+ * @param message the output of a ping that has no body; it may be empty
  * @param mistake why the settings of the client are missing; otherwise empty
  */
 public record Ping(
@@ -28,6 +29,7 @@ public record Ping(
         int exitCode,
         String runId,
         String host,
+        String message,
         JobSettings settings,
         String mistake) {
     /** Colours of terminals, and control characters other than the tab and the line feed. */
@@ -63,7 +65,8 @@ public record Ping(
         }
         try (InputStream bytes = body.stream()) {
             bytes.skipNBytes(Math.max(0, body.length() - BYTES_PER_CHARACTER_MAX * Pings.OUTPUT_LENGTH_MAX));
-            String text = new String(bytes.readAllBytes(), StandardCharsets.UTF_8).replaceAll("\r\n?", "\n");
+            String sent = body.length() == 0 ? message : new String(bytes.readAllBytes(), StandardCharsets.UTF_8);
+            String text = sent.replaceAll("\r\n?", "\n");
             return Utf16.tail(UNREADABLE.matcher(text).replaceAll(""), Pings.OUTPUT_LENGTH_MAX);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -172,14 +172,9 @@ final class PingParser {
         } catch (IllegalArgumentException e) {
             mistake = ControlCharacters.escape(String.valueOf(e.getMessage()));
         }
-        String runId = parameters.getOrDefault("rid", List.of("")).get(0);
-        String host = Utf16.cut(
-                ControlCharacters.escape(parameters
-                        .getOrDefault("host", List.of(""))
-                        .get(0)
-                        .strip()
-                        .replaceAll("\\s+", " ")),
-                HOST_LENGTH_MAX);
+        String runId = first("rid");
+        String host =
+                Utf16.cut(ControlCharacters.escape(first("host").strip().replaceAll("\\s+", " ")), HOST_LENGTH_MAX);
         Optional<String> unknownLabels = settings.runLabels()
                 .filter(names -> !names.isEmpty()
                         && key.labels().size() > 1
@@ -187,12 +182,16 @@ final class PingParser {
                                 .noneMatch(name -> key.has(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
                 .map(names -> "run_labels names no label of this ping; check its spelling");
         return new Parsed(
-                new Ping(key, result.signal(), result.exitCode(), runId, host, settings, mistake),
+                new Ping(key, result.signal(), result.exitCode(), runId, host, first("msg"), settings, mistake),
                 doubtfulPart
                         .filter(any -> result.equals(PingResult.SUCCESS))
                         .map(part -> "this ping counts as a success, because " + part
                                 + " is not read as a result; append /0, /fail, /start or the exit code to the path")
                         .or(() -> unknownLabels));
+    }
+
+    private String first(String name) {
+        return parameters.getOrDefault(name, List.of("")).get(0);
     }
 
     private static GroupingKey key(List<String> parts, NameRules names) {

@@ -63,6 +63,32 @@ class PingTest {
 
     @ParameterizedTest
     @CsvSource({
+        "?status=down&msg=disk+full&ping=, '', disk full",
+        "/1?msg=%1B%5B31mred%00&msg=second, '', red",
+        "/1?msg=ignored, body, body",
+        "?status=up&msg=OK, '', ''"
+    })
+    void aMessageIsTheOutputOfAPingWithoutABody(String rest, String body, String output) throws IOException {
+        assertThat(server.ask(body.isEmpty() ? "GET" : "POST", PING + rest, body)
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(scene.job("backup").at("/last_output/text").asText()).isEqualTo(output);
+    }
+
+    @Test
+    void acceptsAnyMessageAndKeepsItsEnd() throws IOException {
+        for (String message : List.of("", "100%", "%FF%ED%A0%80", "x".repeat(Pings.OUTPUT_LENGTH_MAX) + "end")) {
+            assertThat(server.get(PING + "/1?msg=" + message).status()).isEqualTo(200);
+        }
+
+        assertThat(scene.job("backup").at("/last_output/text").asText())
+                .hasSize(Pings.OUTPUT_LENGTH_MAX)
+                .endsWith("xend");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "/ping/job/backup/done, neither start",
         "/ping/job/backup/$?, neither start",
         "/ping/job/backup/4294967296, neither start",
