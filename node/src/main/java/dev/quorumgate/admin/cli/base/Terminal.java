@@ -1,19 +1,55 @@
 package dev.quorumgate.admin.cli.base;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Whether the standard output is a terminal. It asks the operating system, because {@link System#console} is slow, and does not
  * distinguish terminals from Java 22 on.
  */
 public final class Terminal {
+    private static final int DEFAULT_WIDTH = 80;
+
     private Terminal() {}
 
     /** Whether output may have colours. */
     static boolean isColoured() {
         return System.getenv("NO_COLOR") == null && !"dumb".equals(System.getenv("TERM")) && isTerminal();
+    }
+
+    /** The number of columns; empty if the output is not a terminal. */
+    public static OptionalInt width() {
+        if (!isTerminal()) {
+            return OptionalInt.empty();
+        }
+        return OptionalInt.of(columnsIn(System.getenv().getOrDefault("COLUMNS", ""))
+                .or(() -> columnsIn(size()))
+                .orElse(DEFAULT_WIDTH));
+    }
+
+    private static Optional<Integer> columnsIn(String size) {
+        return Optional.of(size.substring(size.indexOf(' ') + 1))
+                .filter(text -> text.matches("[1-9]\\d{0,4}"))
+                .map(Integer::valueOf);
+    }
+
+    /** Returns rows and columns, such as {@code 24 80}. Java has no call for that, and shells rarely export {@code COLUMNS}. */
+    private static String size() {
+        try (InputStream out = new ProcessBuilder("stty", "size")
+                .redirectInput(new File("/dev/tty"))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .getInputStream()) {
+            return new String(out.readAllBytes(), StandardCharsets.US_ASCII).strip();
+        } catch (IOException e) {
+            return "";
+        }
     }
 
     private static boolean isTerminal() {

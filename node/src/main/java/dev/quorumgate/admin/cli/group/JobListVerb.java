@@ -4,6 +4,7 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
+import dev.quorumgate.admin.cli.base.Terminal;
 import dev.quorumgate.admin.cli.base.Texts;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Mood;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,10 @@ public final class JobListVerb extends OnlineVerb {
 
     /** These fields of the API have a shorter form here, on which scripts rely. */
     private static final Set<String> TAKEN_NAMES = Set.of("last_output", "overdue_groups");
+
+    /** A narrow terminal loses these columns, in this order. */
+    private static final List<String> OPTIONAL_COLUMNS =
+            List.of("groups", "due_time", "interval_seconds", "overdue_groups", "runs", "push_time", "last_run");
 
     @Option(names = "--job", paramLabel = "NAME", description = "Only this job.")
     private String name = "";
@@ -70,6 +76,9 @@ public final class JobListVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         ListJobsReply reply = allPages(endpoints);
+        OptionalInt width = format() == OutputFormat.TABLE ? Terminal.width() : OptionalInt.empty();
+        // In a terminal, the labels of groups would take several lines for each job.
+        boolean namesGroups = width.isEmpty() || reply.getJobsCount() == 1;
         Report report = new Report();
         if (format() != OutputFormat.TABLE) {
             report.fact("total", Cell.of(reply.getTotal()))
@@ -103,9 +112,9 @@ public final class JobListVerb extends OnlineVerb {
                     Texts.time(job.getPushNanos()),
                     interval(job),
                     Texts.time(job.getDueNanos()),
-                    failure(job),
+                    failure(job, namesGroups),
                     runs(job, api),
-                    overdueGroups(job),
+                    overdueGroups(job, namesGroups),
                     Cell.of(job.getOverdueGroups()),
                     orNothing(job.getFailureCause()),
                     job.getFailureLabelsCount() == 0 ? Cell.nothing() : Texts.group(job.getFailureLabelsList()),
@@ -121,7 +130,7 @@ public final class JobListVerb extends OnlineVerb {
                 addChecks(report, api.objects("checks"));
             }
         }
-        show(report);
+        showFitted(report, width);
         if (needsJson()
                 && reply.getJobsList().stream().anyMatch(job -> job.getJson().isEmpty())) {
             say("some details are missing, because "
@@ -137,6 +146,15 @@ public final class JobListVerb extends OnlineVerb {
                     + " jobs; --limit=0 without --offset shows all");
         }
         return ExitCode.DONE;
+    }
+
+    private void showFitted(Report report, OptionalInt width) {
+
+        List<String> hidden = width.isPresent() ? report.fitTo(width.getAsInt(), OPTIONAL_COLUMNS) : List.of();
+        show(report);
+        if (!hidden.isEmpty()) {
+            say("hidden: " + String.join(", ", hidden) + "; '| less -S' shows all");
+        }
     }
 
     /** A job whose state changes between two pages moves in the list, so it may occur twice. Its latest row counts. */
@@ -280,28 +298,28 @@ public final class JobListVerb extends OnlineVerb {
     }
 
     /** People get the beginning, and the group if the job has several. */
-    private static Cell failure(JobSummary job) {
+    private static Cell failure(JobSummary job, boolean namesGroups) {
         String line = job.getFailureReason().lines().findFirst().orElse("");
-        String where = job.getFailureLabelsCount() > 1 ? withoutJob(job.getFailureLabelsList()) + " " : "";
+        String where =
+                namesGroups && job.getFailureLabelsCount() > 1 ? withoutJob(job.getFailureLabelsList()) + " " : "";
         return line.isEmpty()
                 ? Cell.nothing()
                 : Cell.of(job.getFailureReason(), where + Utf16.cut(line, REASON_LENGTH_MAX));
     }
 
-    private static Cell overdueGroups(JobSummary job) {
+    private static Cell overdueGroups(JobSummary job, boolean namesGroups) {
         List<List<Label>> keys = job.getFirstOverdueList().stream()
                 .map(GroupSummary::getLabelsList)
                 .toList();
         String named = keys.stream()
                 .limit(GROUPS_NAMED_MAX)
                 .map(JobListVerb::withoutJob)
-                .collect(Collectors.joining(" "));
+                .collect(Collectors.joining(" ", ": ", job.getOverdueGroups() > GROUPS_NAMED_MAX ? " …" : ""));
         return Cell.of(
                 keys.stream().map(key -> Texts.group(key).data()).toList(),
                 keys.isEmpty()
                         ? "-"
-                        : job.getOverdueGroups() + " of " + job.getJudgedGroups() + ": " + named
-                                + (job.getOverdueGroups() > GROUPS_NAMED_MAX ? " …" : ""));
+                        : job.getOverdueGroups() + " of " + job.getJudgedGroups() + (namesGroups ? named : ""));
     }
 
     private static String withoutJob(List<Label> jobFirst) {

@@ -31,7 +31,7 @@ public final class Report {
         final Map<Integer, Map<String, @Nullable Object>> furtherByRow = new HashMap<>();
         private int fields;
 
-        private Section(String key) {
+        Section(String key) {
             this.key = key;
         }
 
@@ -111,6 +111,18 @@ public final class Report {
         Section section = new Section(key);
         sections.add(section);
         return section;
+    }
+
+    /**
+     * Rewrites the tables so that they fit a terminal. After that, the report is only good for {@link OutputFormat#TABLE}.
+     *
+     * @param optional keys of the columns that may be left out, the least important one first
+     * @return the headers of the columns that were left out although they have values
+     */
+    public List<String> fitTo(int width, List<String> optional) {
+        TableFitter fitter = new TableFitter(width, optional);
+        sections.replaceAll(section -> fitter.fit(section.forPeople()));
+        return fitter.hidden();
     }
 
     List<Fact> facts() {

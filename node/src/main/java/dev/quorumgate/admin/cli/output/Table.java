@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Writes a report for people: a line for each fact, then the tables. */
 final class Table {
-    private static final String GAP = "  ";
+    static final String GAP = "  ";
 
     private Table() {}
 
@@ -36,7 +36,7 @@ final class Table {
         return text.toString();
     }
 
-    private static void append(StringBuilder text, Report.Section section, boolean isColoured) {
+    static List<Integer> widths(Report.Section section) {
         List<Integer> widths = new ArrayList<>();
         for (int i = 0; i < section.columns.size(); i++) {
             int column = i;
@@ -46,6 +46,11 @@ final class Table {
                     .orElse(0);
             widths.add(Math.max(width(section.columns.get(i).header()), cells));
         }
+        return widths;
+    }
+
+    private static void append(StringBuilder text, Report.Section section, boolean isColoured) {
+        List<Integer> widths = widths(section);
         List<Cell> header =
                 section.columns.stream().map(column -> Cell.of(column.header())).toList();
         append(text, section.columns, header, widths, isColoured);
@@ -69,11 +74,11 @@ final class Table {
     }
 
     /** Texts from nodes and clients may contain anything, but must not control the terminal. */
-    private static String shown(Cell cell) {
+    static String shown(Cell cell) {
         return ControlCharacters.escape(cell.text()).replace("\n", "\\n").replace("\t", "\\t");
     }
 
-    private static int width(String text) {
+    static int width(String text) {
         return text.codePointCount(0, text.length());
     }
 }
