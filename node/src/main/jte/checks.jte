@@ -1,13 +1,17 @@
 @import dev.quorumgate.http.pages.view.Format
 @import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.GroupsPage
 @import dev.quorumgate.http.pages.view.JobPage
 @param Frame frame
 @param JobPage page
 !{var job = page.row().job();}
-!{var hasSeveral = page.checks().size() > 1;}
+!{var hasSeveral = page.hasSeveral();}
 <section data-key="checks">
-<h2>@if(job.checkCount() > page.checks().size())${page.checks().size()} of @endif${Format.count(job.checkCount(), "check")}@if(hasSeveral) <small>Problems come first. Choose a check to see its own runs.</small>@endif</h2>
-<div class="capped">
+<h2>@if(job.checkCount() > page.paging().total())${Format.count(page.paging().total())} of @endif${Format.count(job.checkCount(), "check")}@if(hasSeveral) <small>Problems come first. Choose a check to see its own runs.</small>@endif</h2>
+@if(!page.shared().isEmpty())
+<p class="applied" data-key="shared"><span class="muted">Shared labels:</span> @template.labels(labels = page.shared(), most = GroupsPage.VALUE_LENGTH_MAX)</p>
+@endif
+<div class="capped" data-key="table">
 <table class="list lines checks">
 <caption class="unseen">Checks</caption>
 <thead><tr><th scope="col" class="who">Address</th>@template.runheads()@if(hasSeveral)<th class="end"><span class="unseen">Actions</span></th>@endif</tr></thead>
@@ -15,14 +19,14 @@
 @for(var row : page.checks())
 !{var check = row.check();}
 <tr class="check" data-key="${row.key()}">
-<th scope="row" class="who mono"><a href="${hasSeveral ? row.link() : null}" aria-current="${page.chosen().filter(row::equals).isPresent() ? "true" : null}">${row.title()}</a></th>
+<th scope="row" class="who mono"><a href="${hasSeveral ? page.link(row.id()) : null}" aria-current="${page.chosen().filter(row::equals).isPresent() ? "true" : null}">${row.title()}</a></th>
 <td class="mood">@template.state(next = row.next())</td>
 <td class="why">
 @if(row.next().isGuess())<span class="tag">learned</span> @endif
 @if(check.isSilent())<span class="tag warning">silent</span> <span class="warn">${check.explanation()}</span> @endif
 @if(check.flaky().isPresent())<span class="tag warning">flaky</span> <span class="warn">${check.flaky().get().reason()}.</span> @endif
 @if(check.failure().isPresent())
-@template.cause(frame = frame, fault = check.failure().get())
+@template.cause(frame = frame, fault = check.failure().get(), known = check.address().labels(), knownNanos = check.lastRunNanos())
 @endif
 @template.missing(frame = frame, next = row.next(), hasNeverRun = page.row().hasNeverRun())
 @if(check.runningSince().isPresent())
@@ -38,4 +42,5 @@
 </tbody>
 </table>
 </div>
+@template.paging(paging = page.paging(), address = page.address())
 </section>

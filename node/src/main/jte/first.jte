@@ -1,5 +1,4 @@
 @import dev.quorumgate.http.pages.view.Frame
-@import dev.quorumgate.http.pages.view.Format
 @param Frame frame
 @param String telemetryPath
 !{var base = frame.base();}
@@ -11,9 +10,10 @@
 <h1>No metrics yet</h1>
 <p>Push a metric and it will show up here within seconds. Deleted groups are in the <a href="trash">trash</a>.</p>
 <h2>From a shell</h2>
-@template.copyable(base = frame.base(), text = "echo \"some_metric 3.14\" | curl --data-binary @- " + base + "/metrics/job/some_job", what = "the curl line")
+@template.copyable(base = frame.base(), text = "echo \"some_metric 3.14\" | " + frame.curl() + " --data-binary @- " + base + "/metrics/job/some_job", what = "the curl line")
 <h2>From a cron job</h2>
-@template.copyable(base = frame.base(), text = "backup.sh; " + Format.pingLine(base, "/job/backup", ""), what = "the cron line")
+@template.copyable(base = frame.base(), text = "backup.sh; " + frame.pingLine("/job/backup", ""), what = "the cron line")
+@template.credentials(frame = frame)
 <h2>Scrape with Prometheus</h2>
 @template.copyable(base = frame.base(), text = "scrape_configs:\n  - job_name: quorumgate\n    honor_labels: true\n    scheme: " + scheme + "\n    metrics_path: " + prefix + telemetryPath + "\n    static_configs:\n      - targets: [\"" + address + "\"]", what = "the scrape configuration")
 <h2>From Python</h2>

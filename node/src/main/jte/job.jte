@@ -6,7 +6,7 @@
 @param JobPage page
 !{var job = page.row().job();}
 @template.layout(frame = frame, title = page.row().name() + ": " + job.state().word(), content = @`
-<p class="crumb"><a href="./">← All jobs</a>@if(page.chosen().isPresent()) · <a href="${Links.job(job.name())}">The whole job</a>@endif</p>
+<p class="crumb"><a href="./">← All jobs</a>@if(page.chosen().isPresent()) · <a href="${page.link("")}">The whole job</a>@endif</p>
 <div class="title" data-key="title">
 <h1>${page.row().name()} @template.state(next = page.row().next())</h1>
 <p class="actions"><a href="${Links.to("groups", "q", Links.jobTerm(job.name()))}">${Format.count(job.groups(), "group")}</a>
@@ -18,12 +18,12 @@
 </div>
 @if(page.subject().isPresent())
 !{var check = page.subject().get().check();}
-<div class="notice verdict ${check.state().word()}" data-key="verdict">
-<p>@if(page.checks().size() > 1 && (page.chosen().isPresent() || page.subject().get().hasProblem()))<strong>${page.subject().get().title()}:</strong> @endif${check.explanation()} <a href="docs?page=docs/jobs.md#states">About states</a></p>
+<div class="notice verdict ${(page.chosen().isPresent() ? check.state() : job.state()).word()}" data-key="verdict">
+<p>@if(page.hasSeveral() && (page.chosen().isPresent() || page.subject().get().hasProblem()))<strong>${page.subject().get().title()}:</strong> @endif${page.chosen().isPresent() ? check.explanation() : job.explanation()} <a href="docs?page=docs/jobs.md#states">About states</a></p>
 @if(check.failure().isPresent())
-<p>@template.cause(frame = frame, fault = check.failure().get())</p>
+<p>@template.cause(frame = frame, fault = check.failure().get(), known = check.address().labels())</p>
 @if(!check.failure().get().output().isEmpty())
-<pre class="reason" tabindex="0">${check.failure().get().output()}</pre>
+@template.output(text = check.failure().get().output())
 @endif
 @endif
 </div>

@@ -6,14 +6,14 @@
 @param JobRow row
 !{var job = row.job();}
 <tr class="job" data-key="${row.id()}">
-<th scope="row" class="who"><a class="job-name" href="${Links.job(job.name())}">${row.name()}</a></th>
+<th scope="row" class="who"><div><a class="job-name" href="${Links.job(job.name())}">${row.name()}</a>@if(!row.teams().isEmpty()) <span class="tag team"><span class="unseen">team </span>${row.teamsText()}</span>@endif</div></th>
 <td class="mood">@template.state(next = row.next())</td>
 <td class="why">
 @if(row.next().isGuess())<span class="tag">learned</span> @endif
 @if(job.failingGroups() > 1)<span class="tag error">${Format.count(job.failingGroups())} checks</span> @endif
 @if(!job.warnings().isEmpty())<span class="tag warning">warning</span> @endif
 @if(job.failure().isPresent())
-@template.cause(frame = frame, fault = job.failure().get())
+@template.cause(frame = frame, fault = job.failure().get(), known = row.knownLabels(), knownNanos = job.pushTimeNanos())
 @endif
 @if(job.silent().count() > 0)
 <span class="warn">${Format.count(job.silent().count())} of ${Format.count(job.silent().judged())} overdue: ${Format.cut(row.silentChecks(), 300)}</span>

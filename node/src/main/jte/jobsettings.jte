@@ -6,9 +6,9 @@
 @param JobPage page
 @param JobPage.CheckRow subject
 !{var next = subject.next();}
-!{var ping = subject.pingLine(frame.base(), "");}
+!{var ping = subject.pingLine(frame, "");}
 <section class="settings" data-key="settings">
-<h2>Schedule@if(page.checks().size() > 1) <small>of ${subject.title()}</small>@endif</h2>
+<h2>Schedule@if(page.hasSeveral()) <small>of ${subject.title()}</small>@endif</h2>
 <dl class="pairs">
 <div><dt>Expected</dt><dd>${next.schedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().rule().map(number -> "rules#rule-" + number).orElse(null)}">${next.origin()}</a>@endif</dd></div>
 @if(next.expectation().isPresent())
@@ -21,12 +21,13 @@
 </dl>
 @if(subject.check().description().isPresent())
 !{var stated = subject.check().description().get();}
-<p class="note" data-key="description">A ping from <code>${stated.source()}</code> stated <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code> @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). A rule wins, and a ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> withdraws this.</p>
+<p class="note" data-key="description">A ping from <code>${stated.source()}</code> stated <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). A rule wins, and a ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> withdraws this.</p>
 @endif
 <h2>Report a run</h2>
 @if(ping.isPresent())
 @template.copyable(base = frame.base(), text = ping.get(), what = "the line that reports a run")
-<p class="note">Put this line right after the command of the job.@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the id that the star stands for.@endif@if(ping.get().contains("%")) In a crontab, each <code>%</code> is special, so call it from a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
+<p class="note">Put this line right after the command of the job.@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the id or date that the star stands for.@endif@if(ping.get().contains("%")) In a crontab, each <code>%</code> is special, so call it from a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
+@template.credentials(frame = frame)
 @else
 <p class="note">This check cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>
 @endif
@@ -35,10 +36,10 @@
 @endif
 @for(var advice : page.advice())
 !{var first = advice.checks().get(0);}
-!{var line = first.pingLine(frame.base(), advice.parameter());}
+!{var line = first.pingLine(frame, advice.parameter());}
 <details class="extra advice" data-key="${advice.sentence()} ${advice.parameter()}" open="${first.hasProblem()}"><summary>${advice.sentence()}</summary>
 @if(line.isPresent())
-<p>Add <code>${advice.parameter()}</code> to the ping@if(page.checks().size() > 1) of ${first.title()}@endif@if(advice.checks().size() > 1) and ${Format.count(advice.checks().size() - 1, "more check")}@endif:</p>
+<p>Add <code>${advice.parameter()}</code> to the ping@if(page.hasSeveral()) of ${first.title()}@endif@if(advice.checks().size() > 1) and ${Format.count(advice.checks().size() - 1, "more check")}@endif:</p>
 @template.copyable(base = frame.base(), text = line.get(), what = "the ping with this setting")
 @endif
 <p>${line.isPresent() ? "Or add" : "Add"} this to the <a href="docs?page=docs/rules.md">rules</a>:</p>

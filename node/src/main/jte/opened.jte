@@ -66,14 +66,15 @@
 <p>Add the values in a file to the totals:</p>
 @else
 <p>Replace the whole group with the contents of a file:</p>
-@template.copyable(base = frame.base(), text = "curl -m 10 -T metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that replaces the group")
+@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 -T metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that replaces the group")
 <p>Update only the metrics in the file:</p>
 @endif
-@template.copyable(base = frame.base(), text = "curl -m 10 --data-binary @metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that pushes to the group")
+@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 --data-binary @metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that pushes to the group")
 <p>Report the end of a run, with its exit code:</p>
-@template.copyable(base = frame.base(), text = Format.pingLine(frame.base(), group.row().address().path().get(), ""), what = "the line that reports a run")
+@template.copyable(base = frame.base(), text = frame.pingLine(group.row().address().path().get(), ""), what = "the line that reports a run")
 <p>Delete the group:</p>
-@template.copyable(base = frame.base(), text = "curl -X DELETE " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that deletes the group")
+@template.copyable(base = frame.base(), text = frame.curl() + " -X DELETE " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that deletes the group")
+@template.credentials(frame = frame)
 @else
 <p class="muted">This group cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>
 @endif

@@ -183,7 +183,7 @@ function localize(page) {
 
 // A cell that is cut shows its whole text under the pointer.
 document.addEventListener("pointerover", (event) => {
-  const cell = event.target.closest(".lines > tbody > tr > *");
+  const cell = event.target.closest(".job-name, .team, .lines > tbody > tr > *");
   if (cell && cell.scrollWidth > cell.clientWidth) cell.title = shownText(cell);
 });
 

@@ -126,6 +126,28 @@ class JobPagesTest {
     }
 
     @Test
+    void showsALongNameAndTheEndOfAnOutput(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        gateway.send(
+                "POST",
+                "/ping/job/warehouse-nightly-export-customer-orders/team/data/1",
+                "copying\n".repeat(200) + "disk full");
+        Browser browser = open(run, gateway, "/");
+
+        assertThat(browser.run(
+                        "const name = document.querySelector('.job-name'); return name.scrollWidth - name.clientWidth"))
+                .isEqualTo(0L);
+        browser.click(".job-name");
+        browser.click(".history summary");
+        assertThat(browser.run("""
+                return [...document.querySelectorAll('.output')].map(output => {
+                  const [box, text] = [output, output.firstChild].map(each => each.getBoundingClientRect());
+                  return text.top < box.top && text.bottom <= box.bottom;
+                })
+                """)).isEqualTo(List.of(true, true));
+    }
+
+    @Test
     void retiresACheckAndAJobAndUndoesThat(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         gateway.get("/ping/job/backup/instance/new/0?expected_every=1d");

@@ -11,6 +11,7 @@ import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.http.pages.view.Frame;
 import dev.quorumgate.http.pages.view.GroupFilter;
 import dev.quorumgate.http.pages.view.GroupsPage;
+import dev.quorumgate.http.pages.view.JobPage;
 import dev.quorumgate.http.pages.view.JobsPage;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.Pages;
@@ -26,10 +27,11 @@ import io.javalin.http.Context;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** The pages that list jobs, groups, refused pushes, deletions and rules. */
+/** The pages that list jobs, checks, groups, refused pushes, deletions and rules. */
 final class ListPages {
     private final NodeConfig.Web web;
     private final NameRules names;
@@ -66,6 +68,16 @@ final class ListPages {
         JobsPage page = JobsPage.of(found, search(ctx), query, data);
         if (!PageAnswer.isKnown(ctx, frame, data, List.of(page))) {
             PageAnswer.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
+        }
+    }
+
+    void job(Context ctx, Frame frame, PageData data) throws IOException, InvalidParameterException {
+        String name = parameter(ctx, "name", "");
+        Optional<JobPage> page = JobPage.of(name, parameter(ctx, "check", ""), offset(ctx), data, frame, names);
+        if (page.isEmpty()) {
+            PageAnswer.send(ctx, 404, Pages.noJob(frame, name));
+        } else if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.get()))) {
+            PageAnswer.send(ctx, 200, Pages.job(frame, page.get()));
         }
     }
 
@@ -121,7 +133,11 @@ final class ListPages {
     }
 
     private static String search(Context ctx) {
-        return QueryParameters.all(ctx).getOrDefault("q", List.of("")).get(0).strip();
+        return parameter(ctx, "q", "").strip();
+    }
+
+    static String parameter(Context ctx, String name, String fallback) {
+        return QueryParameters.all(ctx).getOrDefault(name, List.of(fallback)).get(0);
     }
 
     private static long offset(Context ctx) throws InvalidParameterException {

@@ -13,7 +13,6 @@ import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.pages.view.ClusterPage;
 import dev.quorumgate.http.pages.view.Frame;
-import dev.quorumgate.http.pages.view.JobPage;
 import dev.quorumgate.http.pages.view.ManualPage;
 import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.StatusPage;
@@ -110,22 +109,7 @@ public final class PageRoutes {
     }
 
     public void job(Context ctx) {
-        String name = parameter(ctx, "name", "");
-        String check = parameter(ctx, "check", "");
-        render(ctx, seen -> {
-            Frame frame = views.frame(ctx, Frame.Tab.JOBS, seen);
-            Optional<JobPage> page =
-                    seen.data().judge().job(name).map(job -> JobPage.of(job, check, seen.data(), frame, names));
-            if (page.isEmpty()) {
-                PageAnswer.send(ctx, 404, Pages.noJob(frame, name));
-            } else if (!PageAnswer.isKnown(ctx, frame, seen.data(), List.of(page.get()))) {
-                PageAnswer.send(ctx, 200, Pages.job(frame, page.get()));
-            }
-        });
-    }
-
-    private static String parameter(Context ctx, String name, String fallback) {
-        return QueryParameters.all(ctx).getOrDefault(name, List.of(fallback)).get(0);
+        list(ctx, Frame.Tab.JOBS, lists::job);
     }
 
     public void group(Context ctx) {
@@ -199,7 +183,7 @@ public final class PageRoutes {
     }
 
     public void manual(Context ctx) {
-        String name = parameter(ctx, "page", ManualPage.FIRST);
+        String name = ListPages.parameter(ctx, "page", ManualPage.FIRST);
         render(ctx, seen -> {
             Frame frame = views.frame(ctx, Frame.Tab.DOCS, seen);
             Optional<ManualPage> page = ManualPage.of(name);

@@ -163,7 +163,8 @@ public final class PageViews {
                 Health.of(seen.data.members(), seen.isCurrent()),
                 seen.data.now(),
                 notices,
-                Requests.permissions(ctx, seen.groups()));
+                Requests.permissions(ctx, seen.groups()),
+                !Requests.userNames(ctx).isEmpty());
     }
 
     /** Says whether the page is current. */

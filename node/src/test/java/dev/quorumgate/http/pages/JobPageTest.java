@@ -7,11 +7,18 @@ import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,7 +51,7 @@ class JobPageTest {
                         "every 1d",
                         "2h, set by a ping",
                         "groups?q=job%3Da")
-                .containsSubsequence("Cause and output", "&lt;b&gt;db", "5 min", "exit code 3", "&lt;b&gt;disk full")
+                .containsSubsequence("Cause", "&lt;b&gt;db", "5 min", "exit code 3", "&lt;b&gt;disk full")
                 .doesNotContain("<b>");
         assertThat(page("a&check=" + encoded("{env=\"test\",job=\"a\"}")))
                 .contains("Runs of env=test", "/ping/job/a/env/test/$code")
@@ -69,7 +76,7 @@ class JobPageTest {
         for (int i = 0; i < 100; i++) {
             server.get("/ping/job/a/instance/web-" + i + "/0");
         }
-        assertThat(page("a")).contains("100 of 103 checks", ">silent</span>");
+        assertThat(page("a")).contains("103 checks", "1–50 of 103", ">silent</span>");
     }
 
     @Test
@@ -156,6 +163,125 @@ class JobPageTest {
         for (String path : List.of("/job", "/job?name=b", "/job?name=%00")) {
             assertThat(server.get(path).status()).isEqualTo(404);
         }
+    }
+
+    @Test
+    void listsEachReportOfEachHost() throws IOException {
+        for (int night = 9; night >= 0; night--) {
+            scene.ago(24 * night + "H2M").get("/ping/job/a/instance/x/0");
+            scene.ago(24 * night + "H1M").get("/ping/job/a/instance/y/0");
+            server.put("/metrics/job/pushing", "m 1\n");
+        }
+
+        assertThat(log("a")).isEqualTo("ok instance=y;ok instance=x;".repeat(10));
+        assertThat(page("a")).contains("<small>20 ok");
+        assertThat(log("pushing")).isEqualTo("ok ;".repeat(10));
+    }
+
+    @Test
+    void collapsesMissedRunsUntilTheirCheckRunsAgain() throws IOException {
+        String runsOfX = "0000__0____";
+        for (int night = 0; night < runsOfX.length(); night++) {
+            scene.ago((24 * (runsOfX.length() - night) - 12) + "H");
+            server.get("/ping/job/a/instance/y/" + (night == 6 || night == 8 ? 1 : 0) + "?expected_every=1d&grace=1h");
+            if (runsOfX.charAt(night) == '0') {
+                server.get("/ping/job/a/instance/x/0?expected_every=1d&grace=1h");
+            }
+        }
+        String ofX = "missed instance=x;ok instance=x;missed instance=x;" + "ok instance=x;".repeat(4);
+        String chosen = "a&check=" + encoded("{instance=\"x\",job=\"a\"}");
+
+        assertThat(log("a").replaceAll("\\w+ instance=y;", "")).isEqualTo(ofX);
+        assertThat(page("a")).contains("At least 3 runs since");
+        assertThat(log(chosen)).isEqualTo(ofX.replace("missed instance=x", "missed "));
+        assertThat(page(chosen)).containsSubsequence(">4 runs since", ">2 runs since");
+    }
+
+    @Test
+    void saysThatASeriesIsLongerThanTheStrip() throws IOException {
+        scene.ago("100H").get("/ping/job/a/0?expected_every=1h");
+
+        assertThat(log("a")).isEqualTo("missed ;ok ;");
+        assertThat(page("a")).contains("At least 20 runs since");
+    }
+
+    @Test
+    void listsEachPushWithAnOldLastSuccess() throws IOException {
+        scene.ago("6H").rules("rules: [{match: '{}', expected_every: 1h, last_success: done}]");
+        long success = Instant.now().minus(Duration.ofHours(4)).getEpochSecond();
+        for (int hours = 4; hours >= 0; hours--) {
+            scene.ago(hours + "H").put("/metrics/job/a", "done " + success + "\n");
+        }
+
+        assertThat(log("a")).isEqualTo("failed ;".repeat(4) + "ok ;");
+    }
+
+    @Test
+    void pagesThroughAllChecksWithTheSameVerdict() throws IOException {
+        for (int i = 0; i <= 300; i++) {
+            scene.ago((400 - i) + "S").get("/ping/job/a/env/prod/instance/web-" + i + (i == 300 ? "/3" : "/0"));
+        }
+        String retire = "data-retire=\"([^\"]*check=[^\"]*)";
+        List<String> links = new ArrayList<>();
+        for (int offset = 0; offset <= 300; offset += 50) {
+            String page = page("a&offset=" + offset);
+            assertThat(page)
+                    .contains("verdict failing", "<strong>instance=web-300:", "Shared labels")
+                    .doesNotContain("env=prod");
+            links.addAll(all(retire, page));
+        }
+
+        assertThat(links).hasSize(301).doesNotHaveDuplicates();
+        String chosen = page("a&offset=50&check=" + encoded("{env=\"prod\",instance=\"web-1\",job=\"a\"}"));
+        assertThat(chosen).contains("Runs of instance=web-1 ", "%7D&amp;offset=50", "%7D&amp;offset=100");
+        assertThat(all(retire, chosen)).isEqualTo(links.subList(50, 100));
+        assertThat(server.post("/" + links.get(300).replace("&amp;", "&"), "").status())
+                .isEqualTo(200);
+        assertThat(page("a&offset=300")).contains("251–300 of 300");
+        assertThat(server.get("/job?name=a&offset=x").status()).isEqualTo(400);
+    }
+
+    @Test
+    void copiedLinesHaveCredentialsOnlyWithAuthentication(@TempDir Path directory) throws IOException {
+        Path config = Files.writeString(
+                directory.resolve("web.yml"),
+                "basic_auth_users: {etl: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}\n");
+        String user = "Authorization: Basic ZXRsOnNlY3JldA==";
+        try (TestServer secured = TestServer.with().webConfig(config).start().live()) {
+            for (String path : List.of("/", "/job?name=a", "/group?job=a")) {
+                assertThat(secured.get(path, user).text())
+                        .contains("curl -K /etc/quorumgate.curl -fsS", "user = NAME:PASSWORD");
+                assertThat(server.get(path).text()).contains("curl -fsS").doesNotContain("quorumgate.curl");
+                secured.get("/ping/job/a/0", user);
+                server.get("/ping/job/a/0");
+            }
+        }
+    }
+
+    @Test
+    void theListShowsTheTeamsThatTheUserMaySee() throws IOException {
+        for (String group : List.of("ruled/team/web/0", "a/team/%3Cb%3E/1", "a/team/secret/1", "none/0")) {
+            server.get("/ping/job/" + group);
+        }
+        server.put("/metrics/job/refused/team/ml", "m x\n");
+        server.rules("""
+                rules:
+                  - {match: '{job="ruled"}', labels: {team: data}}
+                  - {match: '{job="awaited",team="ops"}', expected_every: 1d}
+                  - {match: '{job="awaited",team="secret"}', expected_every: 1d}
+                access: [{user: '*', match: '{team!="secret"}', may: [scrape]}]
+                """);
+        String list = server.get("/").text();
+
+        assertThat(all(">team </span>([^<]*)", list)).containsExactlyInAnyOrder("data", "&lt;b&gt;", "ops", "ml");
+        assertThat(list).contains("exit code 1").doesNotContain("Run failed", "secret");
+    }
+
+    /** Returns the result and the host of each row in the runs table. */
+    private String log(String name) throws IOException {
+        return all("class=\"result-\\w+\">(\\w+</td>\\s*<td[^<]*)", page(name)).stream()
+                .map(row -> row.replaceAll("(?s)<.*>", " ") + ";")
+                .collect(Collectors.joining());
     }
 
     private String page(String name) throws IOException {

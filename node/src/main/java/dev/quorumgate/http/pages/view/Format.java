@@ -145,17 +145,4 @@ public final class Format {
         int end = Character.isHighSurrogate(text.charAt(max - 1)) ? max - 1 : max;
         return text.substring(0, end) + "… (" + count(text.length() - end) + " more characters)";
     }
-
-    /**
-     * Returns a line of shell that sends the exit code of the command before it, and ends with that code even if the gateway is down.
-     *
-     * @param path of the group; it may contain commands and variables of the shell
-     * @param query without the question mark; it may be empty
-     */
-    public static String pingLine(String base, String path, String query) {
-        // The code is saved first, because in bash a command within the address would replace it.
-        // The subshell restores it without ending the script or the terminal.
-        return "code=$?; curl -fsS -m 10 --retry 2 -o /dev/null \"" + base.replaceAll("[$`\"\\\\]", "\\\\$0") + "/ping"
-                + path + "/$code" + (query.isEmpty() ? "" : "?" + query) + "\" || true; (exit $code)";
-    }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param base address of this node for users, without a slash at the end
  * @param prometheus address of Prometheus, if it is configured
  * @param now time at which the page is rendered
+ * @param isAuthenticated whether the user has sent credentials, which a copied command then needs too
  */
 public record Frame(
         Tab tab,
@@ -30,7 +31,8 @@ public record Frame(
         Health health,
         Instant now,
         List<Notice> notices,
-        Permissions user) {
+        Permissions user,
+        boolean isAuthenticated) {
     /** The pages. */
     public enum Tab {
         JOBS("./", "Jobs"),
@@ -90,5 +92,23 @@ public record Frame(
                 .max(Enum::compareTo)
                 .map(Notice.Level::word)
                 .orElse("fine");
+    }
+
+    /** The beginning of a curl command for this node. */
+    public String curl() {
+        return isAuthenticated ? "curl -K /etc/quorumgate.curl" : "curl";
+    }
+
+    /**
+     * Returns a line of shell that sends the exit code of the command before it, and ends with that code even if the gateway is down.
+     *
+     * @param path of the group; it may contain commands and variables of the shell
+     * @param query without the question mark; it may be empty
+     */
+    public String pingLine(String path, String query) {
+        // The code is saved first, because in bash a command within the address would replace it.
+        // The subshell restores it without ending the script or the terminal.
+        return "code=$?; " + curl() + " -fsS -m 10 --retry 2 -o /dev/null \"" + base.replaceAll("[$`\"\\\\]", "\\\\$0")
+                + "/ping" + path + "/$code" + (query.isEmpty() ? "" : "?" + query) + "\" || true; (exit $code)";
     }
 }

@@ -76,7 +76,7 @@ public record GroupsPage(
                 filter,
                 jobs.stream()
                         .flatMap(all -> all.page(0, JOBS_MAX).stream())
-                        .map(job -> JobRow.of(job, data.now()))
+                        .map(job -> JobRow.of(job, data))
                         .toList(),
                 jobs.map(JobList::size).orElse(0),
                 page.groups().stream()

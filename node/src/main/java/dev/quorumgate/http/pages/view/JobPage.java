@@ -7,25 +7,43 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Right;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The page of a job.
  *
+ * @param checks those on this page of the table
+ * @param shared the labels that all checks have, except {@code job}; empty for a single check
+ * @param subject the chosen check, or else the one that gives the job its state. It may be on another page
  * @param chosen the check whose runs and settings are shown; without one, those of the whole job
  * @param mayRetire whether the user may delete all that it sees of the job
  */
-public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chosen, boolean mayRetire) {
+public record JobPage(
+        JobRow row,
+        List<CheckRow> checks,
+        Paging paging,
+        List<Label> shared,
+        Optional<CheckRow> subject,
+        Optional<CheckRow> chosen,
+        boolean mayRetire) {
     /** Docker uses the short id of a container as its host name. */
-    private static final int SHORT_ID_LENGTH = 12;
+    private static final Pattern SHORT_ID = Pattern.compile("(?!\\d+$)[0-9a-f]{12}");
+
+    private static final Pattern NAME_OF_A_RUN = Pattern.compile(".*(run|build|pipeline|job)_?(i?id|number)?");
+    private static final Pattern DATE = Pattern.compile("20\\d\\d([-_]?\\d\\d){2}([T_ ].*)?");
 
     /** A check in the table of its job. */
-    public record CheckRow(Job.CheckState check, JobRow.NextRun next, NameRules names) {
+    public record CheckRow(Job.CheckState check, JobRow.NextRun next, List<Label> shared, NameRules names) {
         /** The name of the check in links and in the API. */
         public String id() {
             return Label.format(check.address().labels());
@@ -36,14 +54,11 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
         }
 
         public String title() {
-            String labels = JobRow.ownLabels(check.address());
+            String own = JobRow.ownLabels(check.address(), shared);
+            String labels = own.isEmpty() ? JobRow.ownLabels(check.address(), List.of()) : own;
             return labels.isEmpty()
                     ? "job=" + Format.label(check.address().job(), GroupsPage.VALUE_LENGTH_MAX)
                     : labels;
-        }
-
-        public String link() {
-            return Links.to("job", "name", check.address().job(), "check", id());
         }
 
         public String retiring() {
@@ -63,7 +78,7 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
          *
          * @param parameter encoded for a query; it may be empty
          */
-        public Optional<String> pingLine(String base, String parameter) {
+        public Optional<String> pingLine(Frame frame, String parameter) {
             // A rule may match the labels that it leaves out of the address.
             boolean isOfPing = check.description()
                     .flatMap(known -> known.settings().runLabels())
@@ -74,7 +89,7 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
                 String query = Stream.of(parameter, lacksHost ? "host=$(hostname)" : "")
                         .filter(part -> !part.isEmpty())
                         .collect(Collectors.joining("&"));
-                return Format.pingLine(base, path, query);
+                return frame.pingLine(path, query);
             });
         }
 
@@ -83,12 +98,20 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
             String lasting = check.address()
                     .asMap()
                     .getOrDefault(label.name(), label.name().equals("instance") ? "" : label.value());
-            if (lasting.equals(label.value())) {
-                return Optional.empty();
-            }
-            boolean isHost = !lasting.equals("*") || label.value().length() == SHORT_ID_LENGTH;
-            return Optional.of(isHost ? "$(hostname)" : "${RUN_ID:?}");
+            return lasting.equals(label.value()) ? Optional.empty() : Optional.of(shellValue(label, lasting));
         }
+    }
+
+    /** Pods and containers have their names as host names. Dates and build ids have to come from the script. */
+    static String shellValue(Label label, String lasting) {
+        String prefix = lasting.substring(0, Math.max(0, lasting.lastIndexOf('*')));
+        String generated = label.value().substring(prefix.length());
+        boolean isHost = !NAME_OF_A_RUN.matcher(label.name()).matches()
+                && !DATE.matcher(generated).matches()
+                && (!lasting.equals("*") || SHORT_ID.matcher(generated).matches());
+        return isHost
+                ? "$(hostname)"
+                : URLEncoder.encode(prefix, StandardCharsets.UTF_8).replace("+", "%20") + "${RUN_ID:?}";
     }
 
     /**
@@ -98,36 +121,92 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
      */
     public record Advice(String sentence, String parameter, String rules, List<CheckRow> checks) {}
 
-    /** Chooses a check by its id. A link to one that has been retired still shows its job. */
-    public static JobPage of(Job job, String check, PageData data, Frame frame, NameRules names) {
-        List<CheckRow> checks = job.checks().stream()
+    /**
+     * Returns the page; empty if there is no such job.
+     *
+     * @param check the id of the chosen check. A link to one that has been retired still shows its job
+     */
+    public static Optional<JobPage> of(
+            String name, String check, long offset, PageData data, Frame frame, NameRules names) {
+        List<GroupingKey> addresses = new ArrayList<>();
+        Optional<Job> found = data.judge().page(name, (position, address) -> {
+            addresses.add(address);
+            // The first check has the worst state, which each page explains.
+            return position == 0
+                    || (position >= offset && position < offset + Paging.ROWS)
+                    || (!check.isEmpty() && Label.format(address.labels()).equals(check));
+        });
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Paging paging = new Paging(offset, addresses.size());
+        if (paging.offset() != offset) {
+            return of(name, check, paging.offset(), data, frame, names);
+        }
+        Job job = found.get();
+        List<Label> shared = sharedLabels(addresses);
+        List<CheckRow> described = job.checks().stream()
                 .map(each -> new CheckRow(
                         each,
                         JobRow.NextRun.of(each.expectation(), each.state(), each.runningSince(), data.now()),
+                        shared,
                         names))
                 .toList();
-        boolean mayRetire = frame.user().mayAll(Right.DELETE)
+        List<CheckRow> listed = described.stream()
+                .filter(each -> paging.of(addresses).contains(each.check.address()))
+                .toList();
+        Optional<CheckRow> chosen = described.stream()
+                .filter(each -> job.checkCount() > 1 && each.id().equals(check))
+                .findFirst();
+        Optional<CheckRow> subject = chosen.or(
+                () -> described.stream().min(Comparator.comparing(each -> each.check.state() != job.state())));
+        return Optional.of(new JobPage(
+                JobRow.of(job, data), listed, paging, shared, subject, chosen, mayDeleteAll(job, data, frame)));
+    }
+
+    private static List<Label> sharedLabels(List<GroupingKey> addresses) {
+        return addresses.size() < 2
+                ? List.of()
+                : GroupRow.firstLabels(addresses.get(0)).stream()
+                        .skip(1)
+                        .filter(label -> addresses.stream()
+                                .allMatch(other -> other.labels().contains(label)))
+                        .toList();
+    }
+
+    private static boolean mayDeleteAll(Job job, PageData data, Frame frame) {
+        return frame.user().mayAll(Right.DELETE)
                 || (job.checks().stream().map(Job.CheckState::lastGroup).allMatch(frame::mayDelete)
                         && data.judge().keysOf(job.name(), Optional.empty()).stream()
                                 .allMatch(frame::mayDelete));
-        return new JobPage(
-                JobRow.of(job, data.now()),
-                checks,
-                checks.stream()
-                        .filter(each -> checks.size() > 1 && each.id().equals(check))
-                        .findFirst(),
-                mayRetire);
+    }
+
+    public boolean hasSeveral() {
+        return row.job().checkCount() > 1;
+    }
+
+    /** The address without the offset, for paging. */
+    public String address() {
+        return Links.to(
+                "job",
+                "name",
+                row.job().name(),
+                "check",
+                chosen.map(CheckRow::id).orElse(""));
+    }
+
+    /** Returns the link that chooses a check, and stays on this page of the table. An empty id chooses the whole job. */
+    public String link(String check) {
+        String offset = paging.offset() == 0 ? "" : Long.toString(paging.offset());
+        return Links.to("job", "name", row.job().name(), "check", check, "offset", offset);
     }
 
     public String retiring() {
         return Links.to("api/v2/jobs/retire", "job", row.job().name());
     }
 
-    /** The chosen check, or else the one that gives the job its state. */
-    public Optional<CheckRow> subject() {
-        return chosen.or(() -> checks.stream()
-                .filter(each -> each.check.state() == row.job().state())
-                .findFirst());
+    public List<Strip.LogRow> log() {
+        return strip().log(chosen.map(each -> each.check.reports()).orElseGet(row.job()::reports));
     }
 
     public Strip strip() {
@@ -140,7 +219,8 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
                 .lastOutput()
                 .filter(fault -> chosen.isEmpty()
                         && !subject().flatMap(each -> each.check.failure()).equals(Optional.of(fault))
-                        && row.job().runs().stream()
+                        && log().stream()
+                                .map(Strip.LogRow::run)
                                 .noneMatch(run -> run.output().equals(fault.output())));
     }
 

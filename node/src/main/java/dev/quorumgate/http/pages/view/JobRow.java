@@ -1,18 +1,30 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.view.Groups;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A job in a list. */
-public record JobRow(Job job, NextRun next) {
+public record JobRow(Job job, NextRun next, List<String> teams) {
+    /** A job may have 100,000 groups, which nearly always belong to one team. */
+    private static final int TEAM_SAMPLE = 20;
+
     private static final long MINUTE = 60;
     private static final long HOUR = 3600;
     private static final long DAY = 86_400;
@@ -106,8 +118,47 @@ public record JobRow(Job job, NextRun next) {
         }
     }
 
-    static JobRow of(Job job, Instant now) {
-        return new JobRow(job, NextRun.of(job.expectation(), job.state(), job.runningSince(), now));
+    static JobRow of(Job job, PageData data) {
+        Rules rules = data.groups().rules().document();
+        List<String> teams = sampleKeys(job, data.groups())
+                .filter(data.judge()::maySee)
+                .limit(TEAM_SAMPLE)
+                .map(key -> teamOf(key, rules))
+                .filter(team -> !team.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+        return new JobRow(job, NextRun.of(job.expectation(), job.state(), job.runningSince(), data.now()), teams);
+    }
+
+    /** A job without stored groups is known from a refused push, a rule, or groups that are gone. */
+    private static Stream<GroupingKey> sampleKeys(Job job, Groups view) {
+        List<GroupingKey> keys = new ArrayList<>();
+        job.failure().map(Fault::key).ifPresent(keys::add);
+        (job.groups() > 0 ? view.byKey() : view.history().gone().byKey())
+                .visitFrom(
+                        GroupingKey.ofJob(job.name()),
+                        (key, group) -> key.job().equals(job.name()) && keys.add(key) && keys.size() < TEAM_SAMPLE);
+        return keys.isEmpty()
+                ? view.rules().document().list().stream()
+                        .filter(rule -> rule.expectedJob().equals(Optional.of(job.name())))
+                        .map(rule -> rule.selector().commonKey())
+                : keys.stream();
+    }
+
+    /** The label of a rule wins, as in an alert. */
+    private static String teamOf(GroupingKey key, Rules rules) {
+        return Stream.concat(
+                        rules.first(key, Rule::labels, Matching.DIRECT).orElse(List.of()).stream(),
+                        key.labels().stream())
+                .filter(label -> label.name().equals("team"))
+                .map(Label::value)
+                .findFirst()
+                .orElse("");
+    }
+
+    public String teamsText() {
+        return Format.label(String.join(", ", teams), GroupsPage.VALUE_LENGTH_MAX);
     }
 
     /** Stable for the same job, and valid as an HTML attribute. */
@@ -129,25 +180,31 @@ public record JobRow(Job job, NextRun next) {
                 && job.runs().stream().allMatch(run -> run.result() == PastRun.Result.MISSED);
     }
 
-    /** The labels that distinguish a group or a check from the others of its job. */
-    public static String ownLabels(GroupingKey key) {
+    /** The labels that distinguish a group or a check from the others of its job, without those that are shown elsewhere. */
+    public static String ownLabels(GroupingKey key, List<Label> known) {
         return Format.label(
                 GroupRow.firstLabels(key).stream()
                         .skip(1)
+                        .filter(label -> !known.contains(label))
                         .map(label -> label.name() + "=" + label.value())
                         .collect(Collectors.joining(" ")),
                 GroupsPage.VALUE_LENGTH_MAX);
     }
 
     /** The host that the client has named, with the labels of its group. */
-    public static String where(String host, Optional<GroupingKey> group) {
-        String labels = group.map(JobRow::ownLabels).orElse("");
+    public static String where(String host, Optional<GroupingKey> group, List<Label> known) {
+        String labels = group.map(key -> ownLabels(key, known)).orElse("");
         return host.isEmpty() || labels.isEmpty() ? host + labels : host + " (" + labels + ")";
+    }
+
+    /** The labels that the details need not repeat. */
+    public List<Label> knownLabels() {
+        return teams.size() == 1 ? List.of(new Label("team", teams.get(0))) : List.of();
     }
 
     public String silentChecks() {
         return job.silent().first().stream()
-                .map(silent -> ownLabels(silent.key()))
+                .map(silent -> ownLabels(silent.key(), knownLabels()))
                 .collect(Collectors.joining(", "));
     }
 

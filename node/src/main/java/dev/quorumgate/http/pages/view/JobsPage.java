@@ -33,7 +33,7 @@ public record JobsPage(
                 search,
                 query.state(),
                 listed.page(paging.offset(), Paging.ROWS).stream()
-                        .map(job -> JobRow.of(job, data.now()))
+                        .map(job -> JobRow.of(job, data))
                         .toList(),
                 paging,
                 counts,

@@ -1,11 +1,15 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.jobs.PastRun;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.Runs;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,6 +21,21 @@ public record Strip(List<PastRun> runs) {
     private static final int BAR_MIN = 5;
     private static final int BAR_WITHOUT_DURATION = 12;
 
+    /** As many as a job has reports. Further rows would lack the reports between them. */
+    public static final int LOG_ROWS_MAX = 100;
+
+    /**
+     * A row of the runs table: one report, or a series of missed runs.
+     *
+     * @param run the latest one of the series
+     * @param mayBeLonger whether the strip may lack some runs of the series
+     */
+    public record LogRow(PastRun run, int count, Instant since, boolean mayBeLonger) {
+        static LogRow of(PastRun run) {
+            return new LogRow(run, 1, run.time(), /* mayBeLonger= */ false);
+        }
+    }
+
     /** A run in the strip. */
     public record Bar(String result, int x, int height, String title) {
         public int y() {
@@ -24,10 +43,94 @@ public record Strip(List<PastRun> runs) {
         }
     }
 
-    public List<PastRun> latestFirst() {
-        List<PastRun> reversed = new ArrayList<>(runs);
-        Collections.reverse(reversed);
-        return reversed;
+    /** Returns the reports and the runs that have left none, the latest one first. */
+    List<LogRow> log(List<PastRun> reports) {
+        Stream<PastRun> reported = reports.stream().filter(report -> !isOverruled(report, reports));
+        Stream<PastRun> unreported = runs.stream().filter(run -> hasNoReport(run, reports));
+        return Stream.concat(
+                        missedSeries(reports).stream(),
+                        Stream.concat(reported, unreported).map(LogRow::of))
+                .sorted(Comparator.comparing((LogRow row) -> row.run.time()).reversed())
+                .limit(LOG_ROWS_MAX)
+                .toList();
+    }
+
+    /** A push with an old {@code last_success} has two reports: it was accepted, and its run has failed. */
+    private static boolean isOverruled(PastRun report, List<PastRun> reports) {
+        return report.result() == PastRun.Result.OK
+                && reports.stream()
+                        .anyMatch(other -> other.result() == PastRun.Result.FAILED
+                                && other.time().equals(report.time())
+                                && other.group().equals(report.group()));
+    }
+
+    /** A successful push leaves only its time. So does one with an old {@code last_success}, unless it is the latest. */
+    private static boolean hasNoReport(PastRun run, List<PastRun> reports) {
+        long second = run.time().getEpochSecond();
+        return switch (run.result()) {
+            case OK -> run.group().isEmpty();
+            case FAILED ->
+                reports.stream()
+                        .noneMatch(report -> report.time().getEpochSecond() == second
+                                || (report.time().isBefore(run.time())
+                                        && report.reason().equals(run.reason())));
+            case MISSED -> false;
+        };
+    }
+
+    private List<LogRow> missedSeries(List<PastRun> reports) {
+        List<LogRow> series = new ArrayList<>();
+        for (PastRun run : runs) {
+            if (run.result() != PastRun.Result.MISSED) {
+                continue;
+            }
+            int last = series.size() - 1;
+            if (last >= 0 && continues(series.get(last).run, run, reports)) {
+                LogRow earlier = series.get(last);
+                series.set(last, new LogRow(run, earlier.count + 1, earlier.since, earlier.mayBeLonger));
+            } else {
+                series.add(new LogRow(run, 1, run.time(), mayBeLonger(run)));
+            }
+        }
+        return series;
+    }
+
+    /** A series may have begun before the strip, and a failed bar does not say which other checks were absent. */
+    private boolean mayBeLonger(PastRun first) {
+        int position = runs.indexOf(first);
+        return (position == 0 && runs.size() == Runs.KEPT)
+                || (first.group().isPresent()
+                        && runs.stream()
+                                .skip(Math.max(0, position - 1))
+                                .anyMatch(run -> run.result() == PastRun.Result.FAILED));
+    }
+
+    /** Only a run of the absent check ends its series. A successful bar is a run of all checks. */
+    private boolean continues(PastRun earlier, PastRun missed, List<PastRun> reports) {
+        Predicate<PastRun> isBetween =
+                run -> run.time().isAfter(earlier.time()) && run.time().isBefore(missed.time());
+        return earlier.group().equals(missed.group())
+                && earlier.reason().equals(missed.reason())
+                && runs.stream()
+                        .filter(isBetween)
+                        .noneMatch(run -> run.result() == PastRun.Result.OK
+                                || missed.group().isEmpty())
+                && reports.stream()
+                        .filter(isBetween)
+                        .flatMap(report -> report.group().stream())
+                        .noneMatch(group -> missed.group()
+                                .filter(address -> covers(address, group))
+                                .isPresent());
+    }
+
+    private static boolean covers(GroupingKey address, GroupingKey group) {
+        return address.labels().stream().allMatch(label -> {
+            String value = group.asMap().getOrDefault(label.name(), "");
+            int star = label.value().indexOf('*');
+            return star < 0
+                    ? value.equals(label.value())
+                    : value.startsWith(label.value().substring(0, star));
+        });
     }
 
     public static String durationOf(PastRun run) {
@@ -57,9 +160,15 @@ public record Strip(List<PastRun> runs) {
 
     /** The strip in words. */
     public String runsText() {
+        return summaryOf(runs.stream().map(LogRow::of).toList());
+    }
+
+    public static String summaryOf(List<LogRow> rows) {
         String counts = Stream.of(PastRun.Result.values())
-                .map(result ->
-                        runs.stream().filter(run -> run.result() == result).count() + " " + result.word())
+                .map(result -> rows.stream()
+                                .filter(row -> row.run.result() == result)
+                                .mapToInt(LogRow::count)
+                                .sum() + " " + result.word())
                 .filter(count -> !count.startsWith("0 "))
                 .collect(Collectors.joining(", "));
         return counts.isEmpty() ? "no runs" : counts;
