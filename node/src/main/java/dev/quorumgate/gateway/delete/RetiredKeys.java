@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Finds the keys of a retirement in a view. Errors and warnings reveal only what the client may scrape. */
 final class RetiredKeys {
@@ -69,6 +70,15 @@ final class RetiredKeys {
         remaining.removeAll(Set.copyOf(retired));
         if (!retired.isEmpty() && request.staysExpected(view.rules().document(), retired, remaining)) {
             warnings.add("a rule still expects the job, so it will be overdue; remove its schedule from the rules");
+        }
+        long displaced = DeletionService.displacedBy(
+                retired.stream()
+                        .flatMap(key -> Stream.ofNullable(view.byKey().get(key)))
+                        .toList(),
+                view);
+        if (displaced > 0) {
+            warnings.add("this displaces an earlier version of " + displaced
+                    + " of these groups from the trash, with its totals");
         }
         return warnings;
     }

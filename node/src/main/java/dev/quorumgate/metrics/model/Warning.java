@@ -49,7 +49,7 @@ public record Warning(Kind kind, String subject) {
         NO_QUANTILES(
                 "an OTLP sender has made this name a histogram, so only _count and _sum of this summary are kept; rename one of the two, or delete the metric from all groups if that sender is gone"),
         UNKNOWN_RUN(
-                "this process has no unique id, so last_run takes a pause of 2.5 minutes for the end of a run; give each process its own service.instance.id, such as a UUID");
+                "this process has no unique id, so last_run treats 2.5 minutes without an export as the end of a run; give each process its own service.instance.id, such as a UUID");
 
         private final String text;
 
