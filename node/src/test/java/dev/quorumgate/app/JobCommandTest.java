@@ -57,7 +57,8 @@ class JobCommandTest {
         assertThat(scene.job("backup").toString()).doesNotContain("\"checks\"", "\"output\"");
 
         server.rules("rules: [{match: 'job=\"backup\"', expected_every: 1h}]");
-        assertThat(scene.job("backup").get("schedule").toString()).contains("\"rule\":1,\"grace_origin\":\"default\"");
+        assertThat(scene.get("jobs?job=backup").at("/jobs/0/checks/0/schedule").toString())
+                .contains("\"rule\":1,\"grace_origin\":\"default\"");
     }
 
     /** This fails if the API gets a field whose name the command uses for something else. */

@@ -13,6 +13,7 @@ import dev.quorumgate.gateway.rules.LostSettings;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
+import dev.quorumgate.gateway.rules.SharedSchedules;
 import dev.quorumgate.gateway.rules.UserReview;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
@@ -75,7 +76,9 @@ final class RulesCalls {
         }
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
         review(view.rules().document(), rules, deadline, reply);
-        reply.addAllWarnings(IdleSettings.of(rules, view)).addAllWarnings(LostSettings.of(rules, view));
+        reply.addAllWarnings(IdleSettings.of(rules, view))
+                .addAllWarnings(LostSettings.of(rules, view))
+                .addAllWarnings(SharedSchedules.of(rules, view));
         boolean isRefused = request.getRefuseLockout() && reply.getNeedsConfirmation();
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();

@@ -17,10 +17,7 @@ final class Absences {
     static List<PastRun> mark(List<PastRun> runs, Verdict verdict) {
         List<Absence> all = new ArrayList<>();
         verdict.expectations().stream().filter(Expectation::isOwn).forEach(each -> add(each, verdict.now(), all));
-        int checks = verdict.expectations().stream()
-                        .mapToInt(each -> each.checks().size())
-                        .sum()
-                + verdict.facts().counts().omitted();
+        int checks = verdict.expectedCount();
         return runs.stream()
                 .map(run -> {
                     long time = run.time().getEpochSecond();

@@ -57,6 +57,10 @@ public final class AlertLabels {
         rules.first(group, Rule::labels, Matching.DIRECT)
                 .orElse(List.of())
                 .forEach(label -> labels.put(label.name(), label.value()));
+        // The severity beside a schedule is meant for that schedule, which another group has met.
+        if (isLearned && rules.positionOf(group, Rule::timing) == rules.positionOf(group, Rule::labels)) {
+            labels.put("severity", "info");
+        }
         labels.values().removeIf(String::isEmpty);
         return labels;
     }

@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.gateway.schedule.Schedule;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.select.Matching;
@@ -9,14 +11,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The runs of a check at one moment, at which a start may have become a failure. Times are Unix nanoseconds. */
 final class CheckRuns {
     /** Reports within this time are one run, while no interval is known. */
-    private static final Duration DEFAULT_GAP = Duration.ofHours(1);
+    static final Duration DEFAULT_GAP = Duration.ofHours(1);
 
     private final Check check;
     private final JobFacts job;
@@ -129,6 +135,30 @@ final class CheckRuns {
         return longestPauseSeconds;
     }
 
+    /** Returns the time from its first run to its last one. */
+    Duration age() {
+        return Duration.ofNanos(Math.max(0, lastRunNanos - firstRunNanos));
+    }
+
+    /** Returns whether it may have succeeded in the same run as the last success of another check, or as its failure if it has none. */
+    boolean ranBeside(CheckRuns other) {
+        long time = other.successes().max().orElse(other.check.latest().latestNanos());
+        // Successful pushes leave no record, and a learned interval takes hosts with staggered schedules for one.
+        boolean hasRecords = !policy().isLearned()
+                && check.latest().horizonNanos() == 0
+                && !check.latest().pings().ended().isEmpty();
+        return !equals(other)
+                && ((!hasRecords && firstRunNanos <= time && time <= lastRunNanos)
+                        || LongStream.concat(successes(), LongStream.of(firstRunNanos))
+                                .anyMatch(own -> Math.abs(own - time) <= gapNanos()));
+    }
+
+    private LongStream successes() {
+        return reports.stream()
+                .filter(each -> each.source().hasRuns() && !each.isFailure())
+                .mapToLong(Report::timeNanos);
+    }
+
     /** See {@link Silence#overdueAt}. */
     long silentAt() {
         return lastRunNanos == 0
@@ -160,30 +190,39 @@ final class CheckRuns {
                 ? lastRunNanos
                 : Math.max(lastRunNanos, reports.get(reports.size() - 1).timeNanos());
         long span = Math.max(0, last - first);
-        if (policy().eachGroup()) {
-            return false;
-        }
-        // The stages of a build may each send a ping, and it may outlast a learned interval.
-        if (span > 0
-                && span < Math.max(gapNanos(), policy().isLearned() ? DEFAULT_GAP.toNanos() : 0)
-                && check.key().pipeline().isPresent()) {
-            return true;
-        }
-        if (span > 0 && span >= gapNanos()) {
-            return false;
-        }
-        boolean hasSucceeded = false;
-        for (Report report : reports) {
-            if (report.source() == Report.Source.PING && hasSucceeded) {
-                return false;
-            }
-            hasSucceeded |= report.source() == Report.Source.PING && !report.isFailure();
-        }
-        return check.groups().size() == 1
-                || check.groups().stream()
-                                .filter(each ->
-                                        each.facts().isCalm() && each.group().lastRunNanos() != 0)
-                                .count()
-                        <= 1;
+        // The stages of a run may each send a ping, and it may outlast a learned interval.
+        long successful = check.groups().stream()
+                .filter(each -> each.facts().isCalm() && each.group().lastRunNanos() != 0)
+                .count();
+        return !policy().eachGroup() && successful <= 1 && (span == 0 || span < runNanos());
     }
+
+    private long runNanos() {
+        boolean isBuild = policy().isLearned()
+                && !KeyPatterns.runNumber(check.latest().key()).isEmpty();
+        return Math.max(gapNanos(), isBuild ? DEFAULT_GAP.toNanos() : 0);
+    }
+
+    /** Returns whether one of its groups has run only once, and so can supersede a one-off. */
+    boolean hasRunOnce(GroupRuns group) {
+        return !GroupRuns.mayHaveRepeated(group.group(), Math.max(1, runNanos()));
+    }
+
+    /** Returns the checks that can supersede the one-offs of each family. Any team or environment can, if the family has none. */
+    static Map<Family, List<CheckRuns>> byFamily(List<CheckRuns> checks) {
+        Map<Family, List<CheckRuns>> families = new LinkedHashMap<>();
+        checks.forEach(check -> Stream.of(
+                        check.family(), new Family(check.policy().plan(), List.of()))
+                .distinct()
+                .forEach(family -> families.computeIfAbsent(family, any -> new ArrayList<>())
+                        .add(check)));
+        return families;
+    }
+
+    Family family() {
+        return new Family(policy().plan(), KeyPatterns.scope(check.key().labels()));
+    }
+
+    /** The checks with one schedule, team and environment. */
+    record Family(JobPolicy.Plan plan, List<Label> scope) {}
 }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * A run that is expected of one check, or of any of several.
  *
  * @param checks a run of any of them meets it
- * @param latest the one of them that has run last
+ * @param latest the one of them that has run last, with the policy by which the run is expected
  * @param isOwn whether it is that of a check that is judged alone
  * @param since when the schedule began to apply, in Unix seconds; 0 if it always did
  */
@@ -33,7 +34,7 @@ record Expectation(
         Due due,
         long since) {
     /** Returns one for each set of checks that meet a schedule together. */
-    static List<Expectation> of(List<CheckRuns> checks, JobFacts job, Instant now) {
+    static List<Expectation> of(List<CheckRuns> checks, JobFacts job, Instant now, boolean isWholeJob) {
         Map<JobPolicy.Plan, List<CheckRuns>> byPlan = new LinkedHashMap<>();
         List<CheckRuns> learning = new ArrayList<>();
         checks.forEach(check -> (check.policy().isLearned()
@@ -42,22 +43,72 @@ record Expectation(
                 .add(check));
         List<Expectation> all = new ArrayList<>();
         for (List<CheckRuns> alike : byPlan.values()) {
+            List<CheckRuns> alone =
+                    alike.stream().filter(Expectation::isJudgedAlone).toList();
             int before = all.size();
-            for (CheckRuns check : alike) {
-                if (isJudgedAlone(check)) {
-                    stated(List.of(check), /* isOwn= */ true).ifPresent(all::add);
-                }
+            alone.forEach(check -> stated(List.of(check), /* isOwn= */ true).ifPresent(all::add));
+            boolean hasLasting = all.size() > before;
+            List<CheckRuns> sharing =
+                    alike.stream().filter(check -> check.policy().isShared()).toList();
+            Optional<Expectation> ofAny = alone.size() == alike.size() ? Optional.empty() : stated(alike, false);
+            if (ofAny.filter(any -> alike.size() > 1 && (hasLasting || !any.due.isOverdue(now)))
+                    .isPresent()) {
+                all.addAll(withoutRule(sharing, job, now));
+                CheckRuns.byFamily(alike).forEach((family, its) -> all.addAll(leftBehind(family, its, now)));
             }
-            // Otherwise the one-offs are overdue only when those checks are, and need no alert of their own.
-            if (all.size() == before) {
-                stated(alike, /* isOwn= */ false).ifPresent(all::add);
-            }
+            // Beside lasting checks, it is overdue only when they are, and needs no alert of its own.
+            ofAny.filter(any -> !hasLasting).ifPresent(all::add);
         }
         learning.removeIf(check -> !check.check().exists());
         if (!learning.isEmpty()) {
-            all.addAll(learned(learning, job, all.isEmpty(), now));
+            all.addAll(learned(learning, job, isWholeJob && all.isEmpty(), now));
         }
         return all;
+    }
+
+    /** A check that has missed the schedule of its rule is judged as if there were no rule, although others have met it. */
+    private static List<Expectation> withoutRule(List<CheckRuns> checks, JobFacts job, Instant now) {
+        Map<JobPolicy, JobPolicy> policies = new IdentityHashMap<>();
+        Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
+        for (CheckRuns each : checks) {
+            JobPolicy policy = policies.computeIfAbsent(each.policy(), JobPolicy::withoutRule);
+            Check check = each.check();
+            originals.put(
+                    new CheckRuns(new Check(check.key(), policy, check.stated(), check.groups()), job, now), each);
+        }
+        List<Expectation> missed = new ArrayList<>();
+        for (Expectation each : of(List.copyOf(originals.keySet()), job, now, /* isWholeJob= */ false)) {
+            List<CheckRuns> its = each.checks.stream().map(originals::get).toList();
+            if (each.due.isOverdue(now) && missed(its, now).isPresent()) {
+                missed.add(new Expectation(its, each.latest, each.isOwn, each.schedule, each.due, each.since));
+            }
+        }
+        return missed;
+    }
+
+    /** Returns the overdue one-offs of a family's last run, unless groups that run once keep coming. */
+    private static List<Expectation> leftBehind(CheckRuns.Family family, List<CheckRuns> checks, Instant now) {
+        List<CheckRuns> once = checks.stream()
+                .filter(check ->
+                        check.isOneOff() || check.hasRunOnce(check.check().latest()))
+                .toList();
+        long last = once.stream()
+                .mapToLong(check -> check.check().latest().latestNanos())
+                .max()
+                .orElse(0);
+        return missed(once, now).stream()
+                .flatMap(any -> once.stream())
+                .filter(check -> last - check.check().latest().latestNanos() < check.gapNanos())
+                .filter(check -> check.family().equals(family)
+                        && check.isOneOff()
+                        && !check.policy().isShared())
+                .flatMap(check -> missed(List.of(check), now).stream())
+                .toList();
+    }
+
+    /** Returns the run that all of these checks have missed. */
+    static Optional<Expectation> missed(List<CheckRuns> checks, Instant now) {
+        return checks.isEmpty() ? Optional.empty() : stated(checks, true).filter(each -> each.due.isOverdue(now));
     }
 
     private static boolean isJudgedAlone(CheckRuns check) {

@@ -1,34 +1,37 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.gateway.address.RuleText;
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.IntervalSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Says why a check has its state, what will end it, and which setting it may need. The sentences have no times, which a page shows in local time. */
 record Explanations(Verdict verdict) {
     private static final int COMPARED_MAX = 20;
-    private static final Pattern WITH_STAR = Pattern.compile("([\\w.-]+-)?\\*(-\\d+)?");
+
+    /** Runs that span this time have included a weekend. */
+    private static final Duration WEEK_OF_RUNS = Duration.ofDays(6).minusHours(2);
 
     String of(CheckRuns check) {
         Optional<Expectation> expectation = verdict.expectationOf(check);
         return switch (verdict.stateOf(check)) {
             case FAILING -> of(verdict.failureOf(check).orElseThrow());
             case OVERDUE ->
-                "It has missed a run by " + scheduleOf(check) + ", and is overdue until "
+                "It has missed a run by " + scheduleOf(expectation.orElseThrow().latest()) + ", and is overdue until "
                         + (expectation.orElseThrow().checks().size() > 1
                                 ? "any check with that schedule runs."
                                 : "it runs, or is retired.");
@@ -44,7 +47,8 @@ record Explanations(Verdict verdict) {
                             : "Its only run has failed, but two new groups have succeeded since.";
                 }
                 if (isSilent(check)) {
-                    yield "It has missed a run, but any group meets " + scheduleOf(check) + ".";
+                    yield "It has missed a run, but any group meets " + scheduleOf(check)
+                            + ". To expect each host, add each_group: true to that rule, or run_labels for pods.";
                 }
                 yield check.policy().isLearned() || check.policy().schedule().isPresent()
                         ? "No run is overdue by " + scheduleOf(check) + ", so it is ok until a run fails or is missed."
@@ -82,30 +86,48 @@ record Explanations(Verdict verdict) {
         return check.policy().isShared()
                 && verdict.stateOf(check) == Job.State.OK
                 && !check.isOneOff()
-                && Expectation.stated(List.of(check), true)
-                        .filter(own -> own.due().isOverdue(verdict.now()))
-                        .isPresent();
+                && Expectation.missed(List.of(check), verdict.now()).isPresent();
     }
 
     List<Job.Advice> adviceFor(CheckRuns check) {
         List<Job.Advice> advice = new ArrayList<>();
-        if (check.policy().runLabels().isEmpty()) {
+        if (check.policy().runLabels().isEmpty() && verdict.stateOf(check).rank() < Job.State.OK.rank()) {
             runLabelsFor(check).ifPresent(advice::add);
         }
         verdict.expectationOf(check)
                 .filter(any -> check.policy().isLearned())
                 .flatMap(known -> known.schedule().get())
                 .filter(Schedule::isRegular)
-                .ifPresent(learned -> advice.add(scheduleFor(check, learned.interval())));
+                .flatMap(learned -> scheduleFor(check, learned.interval()))
+                .ifPresent(advice::add);
         return advice;
     }
 
     /** The rule must match no other check, or that would meet its schedule. */
-    private Job.Advice scheduleFor(CheckRuns check, Duration ofJob) {
-        Duration pause = Duration.ofSeconds(check.longestPauseSeconds());
-        boolean isOneOfSeveral = verdict.checks().size() > 1 && !check.isOneOff();
-        String interval = Quantities.shortText(
-                rounded(isOneOfSeveral && pause.compareTo(ofJob.multipliedBy(2)) > 0 ? pause : ofJob));
+    private Optional<Job.Advice> scheduleFor(CheckRuns check, Duration learned) {
+        PushHistory history = verdict.facts().history().orElse(null);
+        boolean isOneOfSeveral =
+                verdict.checks().size() > 1 && !verdict.checks().stream().allMatch(CheckRuns::isOneOff);
+        if (history == null
+                || (isOneOfSeveral && check.isOneOff())
+                || (learned.toHours() >= 6
+                        && (isOneOfSeveral ? check.age().toSeconds() : history.last() - history.first())
+                                < WEEK_OF_RUNS.toSeconds())) {
+            return Optional.empty();
+        }
+        long pause = history.pauses().stream()
+                .mapToLong(PushHistory.Pause::seconds)
+                .reduce(check.longestPauseSeconds(), Math::max);
+        Duration every = rounded(
+                pause > learned.toSeconds() + Due.tolerance(learned.toSeconds()) / 2
+                        ? Duration.ofSeconds(pause)
+                        : learned);
+        long last = TimeUnit.NANOSECONDS.toSeconds(isOneOfSeveral ? check.lastRunNanos() : verdict.lastRunNanos());
+        if (new IntervalSchedule(every).after(last).isOverdue(verdict.now())
+                != (verdict.stateOf(check) == Job.State.OVERDUE)) {
+            return Optional.empty();
+        }
+        String interval = Quantities.shortText(every);
         List<Label> match = new ArrayList<>((isOneOfSeveral
                         ? check.check().key().labels()
                         : GroupingKey.ofJob(verdict.facts().name()))
@@ -117,68 +139,47 @@ record Explanations(Verdict verdict) {
                 .filter(name -> !check.check().latest().key().has(name))
                 .limit(GroupSelector.MATCHERS_MAX / 2)
                 .forEach(name -> match.add(new Label(name, "")));
-        return new Job.Advice(
-                "A learned interval raises only an alert of the severity info. This makes it a schedule.",
+        return Optional.of(new Job.Advice(
+                "No schedule is set, so a missed run raises only an alert with the severity info. For a normal alert, set the longest time between two runs, including nights and weekends.",
                 "expected_every=" + interval,
-                rule(match, "expected_every: " + interval));
+                RuleText.of(match, "expected_every: " + interval)));
     }
 
     private Optional<Job.Advice> runLabelsFor(CheckRuns check) {
-        List<Label> job = GroupingKey.ofJob(verdict.facts().name()).labels();
-        if (hasReplicas(check.check())
-                || (isSilent(check) && check.check().groups().size() == 1)) {
-            return Optional.of(runLabels(
-                    "If each group has to succeed by itself, say for all of them that no label changes from run to run.",
-                    job,
-                    List.of()));
-        }
-        if (isSilent(check) && check.check().lastingLabels().size() > 1) {
-            return Optional.of(runLabels(
-                    "If each check has to meet the schedule, name the labels of its pods.",
-                    job,
-                    differingLabels(check, check)));
-        }
-        Optional<Failures.Failure> failure = verdict.failureOf(check);
-        if (failure.filter(known -> known.source() == Report.Source.PROCESS
-                        && check.reports().stream()
-                                .anyMatch(later -> later.source() == known.source()
-                                        && !later.isFailure()
-                                        && later.beginNanos() > known.fault().timeNanos()))
-                .isPresent()) {
-            return Optional.of(runLabels(
-                    "Another host has succeeded since. If any host can do the work, say so.",
-                    job,
-                    List.of(JobSettings.HOST)));
-        }
         long since = check.check().latest().latestNanos();
-        return verdict.stateOf(check).rank() == Job.State.OK.rank()
-                ? Optional.empty()
-                : verdict.checks().stream()
-                        .filter(other -> !other.equals(check)
-                                && !(check.check().hasContainers()
-                                        && other.check().hasContainers()) // two CronJobs
-                                && verdict.failureOf(other).isEmpty()
-                                && other.lastRunNanos() > since
-                                && (other.lastRunNanos() - since >= check.gapNanos() || other.isOneOff()))
-                        .limit(COMPARED_MAX)
-                        .map(other -> differingLabels(check, other))
-                        .min(Comparator.comparingInt(List::size))
-                        .filter(names -> !names.isEmpty())
-                        .map(names -> runLabels(
-                                "A check with another " + String.join(" and ", names)
-                                        + " has run since. If it does the same work, make them one check.",
-                                job,
-                                names));
+        return verdict.checks().stream()
+                .filter(other ->
+                        other.lastRunNanos() > since && verdict.failureOf(other).isEmpty())
+                .limit(COMPARED_MAX)
+                .map(other -> differingLabels(check, other))
+                .min(Comparator.comparingInt(List::size))
+                .filter(names -> !names.isEmpty())
+                .flatMap(names -> merging(check, names));
     }
 
-    /** Returns whether the last two containers of a check live side by side, instead of following each other. */
-    private static boolean hasReplicas(Check check) {
-        List<GroupRuns> groups = check.groups();
-        return groups.size() > 1
-                && GroupRuns.mayHaveRepeated(
-                        check.latest().group(), Duration.ofHours(1).toNanos())
-                && GroupRuns.firstRunNanos(check.latest().group())
-                        < groups.get(groups.size() - 2).group().lastRunNanos();
+    /** A merge would hide a dead check if it has ever run beside another one, or is a CronJob of its own. */
+    private Optional<Job.Advice> merging(CheckRuns check, List<String> names) {
+        List<Label> match =
+                CheckKey.without(check.check().key().labels(), names).labels().labels();
+        List<CheckRuns> all = new ArrayList<>(verdict.checks());
+        all.removeIf(each -> !each.check().key().labels().labels().containsAll(match));
+        List<CheckRuns> lasting = all.stream()
+                .filter(each -> each.equals(check) || !each.isOneOff())
+                .toList();
+        boolean takeTurns = lasting.size() <= COMPARED_MAX
+                && all.stream().filter(each -> each.check().hasContainers()).count() < 2
+                && all.stream()
+                        .allMatch(each ->
+                                each.family().scope().equals(check.family().scope()))
+                && lasting.stream()
+                        .allMatch(one -> one.family().equals(check.family())
+                                && all.stream().noneMatch(one::ranBeside));
+        return Optional.of(new Job.Advice(
+                        "This job has since run with another " + String.join(" and ", names)
+                                + ". If that run did the same work, as on a replacement host or in a pool of agents, let a run on any of them count for all.",
+                        "run_labels=" + String.join(",", names),
+                        RuleText.of(match, "run_labels: " + names)))
+                .filter(any -> takeTurns);
     }
 
     /** Includes the labels with a star, because a list replaces the default. */
@@ -195,41 +196,11 @@ record Explanations(Verdict verdict) {
                 .toList();
     }
 
-    private static Job.Advice runLabels(String sentence, List<Label> match, List<String> names) {
-        return new Job.Advice(sentence, "run_labels=" + String.join(",", names), rule(match, "run_labels: " + names));
-    }
-
     /** A nightly job pauses for a day, even if that was a second less. */
     private static Duration rounded(Duration interval) {
         ChronoUnit unit = interval.toHours() >= 6
                 ? ChronoUnit.HOURS
                 : interval.toSeconds() >= 55 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
         return interval.plus(unit.getDuration().dividedBy(2)).truncatedTo(unit);
-    }
-
-    static String rule(List<Label> match, String settings) {
-        return match.stream()
-                .filter(label -> NameRules.LEGACY.allowsLabel(label.name()))
-                .map(label -> label.name()
-                        + (WITH_STAR.matcher(label.value()).matches()
-                                        && !label.name().equals(GroupingKey.JOB)
-                                ? "=~\""
-                                        + label.value()
-                                                .replaceFirst("\\d$", "$0(-.+)?")
-                                                .replace("*", ".+")
-                                : "=\"" + escaped(label.value()))
-                        + "\"")
-                .collect(Collectors.joining(",", "- match: '{", "}'\n  " + settings + "\n"));
-    }
-
-    private static String escaped(String value) {
-        // Only ASCII, because YAML does not take all characters.
-        StringBuilder escaped = new StringBuilder();
-        value.codePoints()
-                .forEach(c -> escaped.append(
-                        c < ' ' || c > '~' || c == '"' || c == '\\' || c == '\''
-                                ? String.format(Locale.ROOT, c > 0xFFFF ? "\\U%08x" : "\\u%04x", c)
-                                : Character.toString(c)));
-        return escaped.toString();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,7 +30,7 @@ final class Failures {
     /** This many good runs in a row end the warning about relapses. */
     private static final int RECOVERY_RUNS = 3;
 
-    private final List<CheckRuns> checks;
+    private final Map<CheckRuns.Family, List<CheckRuns>> families;
     private final Map<List<?>, Neighbours> neighbours = new HashMap<>();
 
     /** A failure that counts, and whether new groups can end it. */
@@ -40,19 +42,19 @@ final class Failures {
         boolean isOfALaterRunThan(Arrival other, long gapNanos) {
             return timeNanos > other.timeNanos
                     && (timeNanos - other.timeNanos >= gapNanos
-                            || !CheckKey.runNumber(key).equals(CheckKey.runNumber(other.key)));
+                            || !KeyPatterns.runNumber(key).equals(KeyPatterns.runNumber(other.key)));
         }
     }
 
     /**
-     * What the checks with one schedule say about the one-offs among them.
+     * What the checks of a family say about the one-offs among them.
      *
      * @param secondNewest the earlier one of the last two good runs of new groups
      */
     private record Neighbours(Optional<Arrival> secondNewest, int failuresInARow) {}
 
     Failures(List<CheckRuns> checks) {
-        this.checks = checks;
+        this.families = CheckRuns.byFamily(checks);
     }
 
     /** Returns the latest failure that no later run of the check has ended, whatever {@code fail_after} and other checks say. */
@@ -80,9 +82,10 @@ final class Failures {
     private boolean counts(CheckRuns check, List<Report> runs, boolean isOneOff) {
         Report last = runs.get(runs.size() - 1);
         int inARow = failuresInARow(runs);
-        if (isOneOff && (checks.size() > 1 || last.source() == Report.Source.PROCESS)) {
+        List<CheckRuns> family = families.getOrDefault(check.family(), List.of());
+        if (isOneOff && (family.size() > 1 || last.source() == Report.Source.PROCESS)) {
             Neighbours others = neighbours.computeIfAbsent(
-                    List.of(check.policy().plan(), last.source()), any -> neighbours(check, last.source()));
+                    List.of(check.family(), last.source()), any -> neighbours(family, last.source()));
             if (others.secondNewest
                     .filter(good -> good.isOfALaterRunThan(new Arrival(last.key(), last.timeNanos()), check.gapNanos()))
                     .isPresent()) {
@@ -93,17 +96,16 @@ final class Failures {
         return !last.source().hasRuns() || inARow >= check.policy().failAfter();
     }
 
-    private Neighbours neighbours(CheckRuns of, Report.Source source) {
+    private static Neighbours neighbours(List<CheckRuns> checks, Report.Source source) {
         List<Arrival> good = new ArrayList<>();
         List<Report> ofOneOffs = new ArrayList<>();
         for (CheckRuns check : checks) {
-            if (check.policy().plan().equals(of.policy().plan())) {
-                List<Report> reports = check.reports().stream()
-                        .filter(each -> each.source() == source && each.counts())
-                        .toList();
-                good.addAll(goodArrivals(check, reports));
-                ofOneOffs.addAll(source == Report.Source.PROCESS || check.isOneOff() ? reports : List.of());
-            }
+
+            List<Report> reports = check.reports().stream()
+                    .filter(each -> each.source() == source && each.counts())
+                    .toList();
+            good.addAll(goodArrivals(check, reports));
+            ofOneOffs.addAll(source == Report.Source.PROCESS || check.isOneOff() ? reports : List.of());
         }
         good.sort(Comparator.comparingLong(each -> -each.timeNanos));
         ofOneOffs.sort(Report.OLDEST_FIRST);
@@ -111,17 +113,16 @@ final class Failures {
     }
 
     private static List<Arrival> goodArrivals(CheckRuns check, List<Report> reports) {
-        Map<GroupingKey, Long> firstRuns = check.check().firstRuns();
+        Set<GroupingKey> once = check.check().groups().stream()
+                .filter(check::hasRunOnce)
+                .map(GroupRuns::key)
+                .collect(Collectors.toSet());
         return split(reports, each -> List.of(each.key(), hostOf(each, check))).stream()
                 .filter(own -> !own.get(own.size() - 1).isFailure())
-                // A host that repeats may have had earlier runs, which are forgotten.
-                .filter(own -> own.size() == 1 || hostOf(own.get(0), check).isEmpty())
-                .map(own -> own.get(0))
-                .map(first -> new Arrival(
-                        first.key(),
-                        hostOf(first, check).isEmpty()
-                                ? Math.min(first.beginNanos(), firstRuns.getOrDefault(first.key(), 0L))
-                                : first.beginNanos()))
+                .filter(own -> hostOf(own.get(0), check).isEmpty()
+                        ? once.contains(own.get(0).key())
+                        : own.size() == 1)
+                .map(own -> new Arrival(own.get(0).key(), own.get(0).beginNanos()))
                 .toList();
     }
 
@@ -149,8 +150,8 @@ final class Failures {
 
     private static boolean isRetry(Report later, Report earlier) {
         String number =
-                earlier.isFailure() && !later.key().equals(earlier.key()) ? CheckKey.runNumber(earlier.key()) : "";
-        return !number.isEmpty() && number.equals(CheckKey.runNumber(later.key()));
+                earlier.isFailure() && !later.key().equals(earlier.key()) ? KeyPatterns.runNumber(earlier.key()) : "";
+        return !number.isEmpty() && number.equals(KeyPatterns.runNumber(later.key()));
     }
 
     /** Returns the runs of each source that has had a failure. Processes of several hosts share a group, so each host has its own list. */
@@ -226,7 +227,7 @@ final class Failures {
                         .filter(names -> names.contains(JobSettings.HOST))
                         .isPresent()
                 ? ""
-                : CheckKey.lastingPart(new Label(JobSettings.HOST, report.host()));
+                : KeyPatterns.lastingPart(new Label(JobSettings.HOST, report.host()));
     }
 
     private static int failuresInARow(List<Report> runs) {

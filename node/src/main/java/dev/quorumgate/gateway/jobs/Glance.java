@@ -71,6 +71,6 @@ final class Glance {
                     Math.max(statedNanos, TimeUnit.SECONDS.toNanos(policy.plan().appliedAt())) > lastRunNanos;
             return mayBeRunning || isScheduleNew ? null : Job.State.OVERDUE;
         }
-        return hasSilent && groups > 1 && !policy.isShared() ? null : Job.State.OK;
+        return hasSilent && groups > 1 ? null : Job.State.OK;
     }
 }

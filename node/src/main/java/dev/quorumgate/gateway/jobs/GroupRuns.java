@@ -57,7 +57,7 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts) {
 
     /** Returns false if a group has certainly had only one run, with this least time from one run to the next. */
     static boolean mayHaveRepeated(Group group, long gapNanos) {
-        return group.runs().pings().ended().size() > 1 || group.lastRunNanos() - firstRunNanos(group) >= gapNanos;
+        return group.lastRunNanos() - firstRunNanos(group) >= gapNanos;
     }
 
     GroupingKey key() {

@@ -1,14 +1,15 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,22 +26,25 @@ final class GroupSample {
     private final Silence silence;
     private final int checksMax;
     private final List<GroupRuns> kept = new ArrayList<>();
-    private final Map<GroupFacts, Alike> byFacts = new HashMap<>();
+    private final Map<Kind, Alike> byFacts = new HashMap<>();
     private @Nullable Alike previous;
     private int stored;
 
+    /** Only the latest one-offs of a team or an environment matter, and other groups must not displace them. */
+    private record Kind(GroupFacts facts, List<Label> scope, boolean isOneOff) {}
+
     private final class Alike {
         final int max;
-        final GroupFacts facts;
+        final Kind kind;
         final List<GroupRuns> latest = new ArrayList<>();
         final FirstFew<GroupRuns> silent = new FirstFew<>(GroupRuns.OLDEST_FIRST, SILENT_MAX);
         int count;
         int silentCount;
         long droppedBeforeNanos;
 
-        Alike(GroupFacts facts) {
-            this.facts = facts;
-            this.max = facts.address() == 0 ? checksMax : LATEST_MAX;
+        Alike(Kind kind) {
+            this.kind = kind;
+            this.max = kind.facts.address() == 0 ? checksMax : LATEST_MAX;
         }
 
         /** Pods come in the order of time, for which a sort now and then is quicker than a heap. */
@@ -70,11 +74,16 @@ final class GroupSample {
             keep(new GroupRuns(group, presence, facts));
             return;
         }
-        Alike alike = previous != null && Objects.equals(previous.facts, facts)
-                ? previous
-                : byFacts.computeIfAbsent(facts, Alike::new);
+        JobPolicy policy = facts.policy();
+        long gapNanos = policy.isLearned()
+                ? CheckRuns.DEFAULT_GAP.toNanos()
+                : policy.interval().toNanos() / 2;
+        boolean isOneOff = facts.address() == 0 && !policy.eachGroup() && !GroupRuns.mayHaveRepeated(group, gapNanos);
+        Kind kind = new Kind(facts, isOneOff ? KeyPatterns.scope(group.key()) : List.of(), isOneOff);
+        Alike alike =
+                previous != null && previous.kind.equals(kind) ? previous : byFacts.computeIfAbsent(kind, Alike::new);
         previous = alike;
-        if (facts.address() == 0 && silence.mayBeOverdue(group, facts.policy())) {
+        if (facts.address() == 0 && (!isOneOff || policy.isLearned()) && silence.mayBeOverdue(group, policy)) {
             alike.silentCount++;
             alike.silent.offer(new GroupRuns(group, presence, facts));
         }
@@ -98,13 +107,12 @@ final class GroupSample {
             alike.silent.sorted().forEach(each -> chosen.put(each.key(), each));
             alike.latest.forEach(each -> chosen.put(each.key(), each));
             groups.addAll(chosen.values());
-            omitted += alike.facts.address() == 0 ? alike.count - chosen.size() : 0;
-            if (alike.silentCount > SILENT_MAX
-                    && !alike.facts.policy().isLearned()
-                    && !alike.facts.policy().isShared()) {
+            JobPolicy policy = alike.kind.facts.policy();
+            omitted += alike.kind.facts.address() == 0 ? alike.count - chosen.size() : 0;
+            if (alike.silentCount > SILENT_MAX && !policy.isLearned() && !policy.isShared()) {
                 omittedSilent += alike.silentCount
                         - (int) chosen.values().stream()
-                                .filter(each -> silence.mayBeOverdue(each.group(), alike.facts.policy()))
+                                .filter(each -> silence.mayBeOverdue(each.group(), policy))
                                 .count();
             }
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.address.RuleText;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.gateway.schedule.Schedule;
@@ -177,7 +178,7 @@ public record Job(
             return Optional.empty();
         }
         OffsetDateTime last = Instant.ofEpochSecond(0, pushTimeNanos).atOffset(ZoneOffset.UTC);
-        return Optional.of(Explanations.rule(
+        return Optional.of(RuleText.of(
                 List.of(new Label(GroupingKey.JOB, name)),
                 "schedule: '" + last.getMinute() + " " + last.getHour()
                         + " * * *'  # as in its crontab; or expected_every: 1h, or never\n  timezone: UTC"));

@@ -198,12 +198,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 .sorted(Comparator.comparingLong(Job.Silent::lastRunNanos).thenComparing(Job.Silent::key))
                 .toList();
         GroupSample.Counts counts = verdict.facts().counts();
-        int judged = verdict.expectations().stream().noneMatch(isOneOfSeveral)
-                ? 0
-                : verdict.expectations().stream()
-                                .mapToInt(each -> each.checks().size())
-                                .sum()
-                        + counts.omitted();
+        int judged = verdict.expectations().stream().noneMatch(isOneOfSeveral) ? 0 : verdict.expectedCount();
         return new Job.SilentGroups(
                 all.isEmpty() ? 0 : all.size() + counts.omittedSilent(),
                 judged,

@@ -33,8 +33,19 @@ record JobPolicy(
         static final Plan LEARNED = new Plan(Optional.empty(), Optional.empty(), 0);
     }
 
-    JobPolicy withScheduleOf(JobPolicy other) {
-        return new JobPolicy(other.plan, ofRules, ofPings, eachGroup, other.schedule, other.interval);
+    static JobPolicy of(Plan plan, JobSettings ofRules, JobSettings ofPings, boolean eachGroup) {
+        Optional<Schedule> schedule = plan.timing().flatMap(Schedule::of);
+        return new JobPolicy(
+                plan,
+                ofRules,
+                ofPings,
+                eachGroup,
+                schedule,
+                schedule.map(Schedule::interval).orElse(Duration.ZERO));
+    }
+
+    JobPolicy withoutRule() {
+        return of(new Plan(ofPings.timing(), Optional.empty(), 0), JobSettings.NONE, ofPings, false);
     }
 
     Job.Origin origin() {

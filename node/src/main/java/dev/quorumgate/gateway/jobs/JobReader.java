@@ -205,11 +205,7 @@ final class JobReader {
                 counts,
                 history,
                 () -> learned.computeIfAbsent(job, any -> history.flatMap(LearnedSchedule::of)),
-                counts.stored() > 0
-                                && checks.stream()
-                                        .anyMatch(check -> check.policy().isLearned())
-                        ? learnedDue(job)
-                        : Optional.empty(),
+                counts.stored() > 0 ? learnedDue(job) : Optional.empty(),
                 ledger(job),
                 rules.document());
     }
@@ -318,8 +314,7 @@ final class JobReader {
         RunLabels runLabels = new RunLabels(sample);
         Set<GroupingKey> keys = new TreeSet<>();
         BiConsumer<Group, GroupFacts> choose = (group, facts) -> {
-            if (address.isEmpty()
-                    || runLabels.addressOf(group.key(), facts).labels().equals(address.get())) {
+            if (address.isEmpty() || runLabels.addressOf(group.key(), facts).isNamedBy(address.get(), group.key())) {
                 keys.add(group.key());
             }
         };

@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rule;
@@ -9,7 +8,6 @@ import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,16 +82,8 @@ final class JobRules {
                 first(key, Rule::failAfter),
                 first(key, Rule::runLabels));
         boolean eachGroup = first(key, Rule::eachGroup).orElse(false);
-        return policies.computeIfAbsent(List.of(position, ofRules, ofPings, eachGroup), any -> {
-            Optional<Schedule> schedule = plan.timing().flatMap(Schedule::of);
-            return new JobPolicy(
-                    plan,
-                    ofRules,
-                    ofPings,
-                    eachGroup,
-                    schedule,
-                    schedule.map(Schedule::interval).orElse(Duration.ZERO));
-        });
+        return policies.computeIfAbsent(
+                List.of(position, ofRules, ofPings, eachGroup), any -> JobPolicy.of(plan, ofRules, ofPings, eachGroup));
     }
 
     /** A rule that expects a job by its name. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,8 +73,8 @@ record Report(
 
     /** Returns how long after a pod that never ended this one may start, and still be a part of its run. */
     private long startsBeside(Report earlier) {
-        String number = earlier.isUnfinished() && !key.equals(earlier.key) ? CheckKey.runNumber(key) : "";
-        return !number.isEmpty() && number.equals(CheckKey.runNumber(earlier.key)) ? BACKOFF_NANOS : 0;
+        String number = earlier.isUnfinished() && !key.equals(earlier.key) ? KeyPatterns.runNumber(key) : "";
+        return !number.isEmpty() && number.equals(KeyPatterns.runNumber(earlier.key)) ? BACKOFF_NANOS : 0;
     }
 
     private boolean isUnfinished() {

@@ -76,7 +76,7 @@ public record RunPruner(
         latestFirst.sort(
                 Comparator.comparingLong(check -> -check.check().latest().latestNanos()));
         Set<JobPolicy.Plan> statedPlans = new HashSet<>();
-        Map<JobPolicy.Plan, Integer> seen = new HashMap<>();
+        Map<List<?>, Integer> seen = new HashMap<>();
         for (CheckRuns check : latestFirst) {
             long age = ChronoUnit.NANOS.between(Instant.EPOCH, verdict.now())
                     - check.check().latest().latestNanos();
@@ -87,11 +87,12 @@ public record RunPruner(
                             || check.check().stated().isPresent());
             boolean isLastToState = !Check.stating(check.check().groups()).isEmpty()
                     && statedPlans.add(check.policy().plan());
-            if (seen.merge(check.policy().plan(), 1, Integer::sum) <= RunStrip.LENGTH
+            if (seen.merge(List.of(check.family(), check.isOneOff()), 1, Integer::sum) <= RunStrip.LENGTH
                     || isLastToState
                     || isLasting
                     || age / (2 * INTERVALS_KEPT) < check.gapNanos()
-                    || verdict.failureOf(check).isPresent()) {
+                    || verdict.failureOf(check).isPresent()
+                    || verdict.expectationOf(check).filter(Expectation::isOwn).isPresent()) {
                 forEachNeeded(check, action);
             }
         }

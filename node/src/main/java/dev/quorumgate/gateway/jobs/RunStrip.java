@@ -300,7 +300,7 @@ final class RunStrip {
     }
 
     private static boolean hasDuration(Report report) {
-        return report.startNanos() != 0;
+        return report.startNanos() != 0 && report.source() != Report.Source.LAST_SUCCESS;
     }
 
     /** Returns the last runs that were missed between two times. A long silence is searched from its end. */

@@ -44,9 +44,7 @@ final class Silence {
         if (policy.isLearned()) {
             return policy.eachGroup() || overdueAt(group.pace()) <= now.getEpochSecond();
         }
-        return (policy.eachGroup()
-                        || GroupRuns.mayHaveRepeated(group, policy.interval().toNanos() / 2))
-                && mayBeOverdue(group.lastRunNanos(), policy);
+        return mayBeOverdue(group.lastRunNanos(), policy);
     }
 
     boolean mayBeOverdue(long lastRunNanos, JobPolicy policy) {

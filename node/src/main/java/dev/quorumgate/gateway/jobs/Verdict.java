@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.metrics.model.Label;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,8 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
-import java.util.function.Function;
 
 /** The states of a job and of its checks at one moment. */
 final class Verdict {
@@ -25,44 +22,11 @@ final class Verdict {
         this.facts = facts;
         this.now = now;
         facts.checks().forEach(check -> checks.add(new CheckRuns(check, facts, now)));
-        if (checks.size() > 1
-                && checks.stream()
-                        .anyMatch(check -> !check.policy()
-                                .plan()
-                                .equals(checks.get(0).policy().plan()))) {
-            followLatestBuilds();
-        }
         Failures judge = new Failures(checks);
         checks.forEach(check -> judge.of(check).ifPresent(failure -> failures.put(check, failure)));
-        this.expectations = Expectation.of(checks, facts, now);
-        expectations.forEach(expectation -> expectation.checks().forEach(check -> byCheck.put(check, expectation)));
-    }
-
-    /** An old build never states a new schedule, and nothing would meet its old one. */
-    private void followLatestBuilds() {
-        Map<List<Label>, Check> latest = new HashMap<>();
-        Function<CheckRuns, Optional<List<Label>>> pipeline =
-                each -> each.policy().origin() != Job.Origin.RULE && each.isOneOff()
-                        ? each.check().key().pipeline()
-                        : Optional.empty();
-        checks.stream()
-                .filter(each -> !Check.stating(each.check().groups()).isEmpty())
-                .forEach(each -> pipeline.apply(each)
-                        .ifPresent(labels -> latest.merge(
-                                labels,
-                                each.check(),
-                                BinaryOperator.maxBy(Comparator.comparing(Check::latest, GroupRuns.OLDEST_FIRST)))));
-        checks.replaceAll(each -> pipeline.apply(each)
-                .map(latest::get)
-                .map(last -> new CheckRuns(
-                        new Check(
-                                each.check().key(),
-                                each.policy().withScheduleOf(last.policy()),
-                                last.stated(),
-                                each.check().groups()),
-                        facts,
-                        now))
-                .orElse(each));
+        this.expectations = Expectation.of(checks, facts, now, /* isWholeJob= */ true);
+        expectations.forEach(
+                expectation -> expectation.checks().forEach(check -> byCheck.putIfAbsent(check, expectation)));
     }
 
     Job.State stateOf(CheckRuns check) {
@@ -145,6 +109,11 @@ final class Verdict {
 
     Optional<Expectation> expectationOf(CheckRuns check) {
         return Optional.ofNullable(byCheck.get(check));
+    }
+
+    /** Returns the number of checks of which a run is expected. */
+    int expectedCount() {
+        return byCheck.size() + facts.counts().omitted();
     }
 
     List<Expectation> expectations() {

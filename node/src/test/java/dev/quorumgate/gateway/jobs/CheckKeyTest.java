@@ -2,7 +2,9 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.apply.TestPushes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,10 +18,19 @@ class CheckKeyTest {
         "instance, mailer-7d9c6b5f48-q4wzn, mailer-*",
         "pod, migrate-x7k2p, migrate-*",
         "instance, 3f9a0c17be21, *",
+        "ds, 2026-12-30, *",
+        "ds, 20261230T030000, *",
+        "instance, scheduled__2026-12-30T00:00:00+00:00, *",
+        "instance, etl-2026-12-30, etl-*",
+        "ci_pipeline_id, 7, *",
+        "run, weekly, weekly",
+        "pipeline, s3-sync, s3-sync",
+        "port, 5432, 5432",
         "run, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30, *"
     })
     void aGeneratedPartBecomesAStar(String name, String value, String lasting) {
-        assertThat(CheckKey.lastingPart(new Label(name, value))).isEqualTo(lasting);
+        assertThat(KeyPatterns.address(TestPushes.key("a", name, value)).asMap().get(name))
+                .isEqualTo(lasting);
     }
 
     @ParameterizedTest
@@ -33,6 +44,6 @@ class CheckKeyTest {
                 "web-production-blue1"
             })
     void aChosenNameStays(String value) {
-        assertThat(CheckKey.lastingPart(new Label("instance", value))).isEqualTo(value);
+        assertThat(KeyPatterns.lastingPart(new Label("instance", value))).isEqualTo(value);
     }
 }

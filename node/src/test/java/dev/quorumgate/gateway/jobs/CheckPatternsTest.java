@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CheckPatternsTest {
     /**
      * A row has a name, the nights of each sender, the state, the number of alerts, and the end of the strip. In a night, {@code .} succeeds,
-     * {@code X} fails, {@code R} succeeds in a retry, {@code D} dies after its start, and {@code _} is silent. A sender may have a setting.
+     * {@code X} fails, {@code R} succeeds in a retry, {@code L} in one 14 hours later, {@code D} dies after its start, and {@code _} is silent. A sender may have a setting.
      */
     private static final String TABLE = """
             all hosts are good       | instance/db-1 ..........; instance/db-2 ..........                           | ok      | 0 | ....
@@ -38,7 +38,7 @@ class CheckPatternsTest {
             a new fleet has a fault  | instance/db-1 _________X; instance/db-2 _________.; instance/db-3 _________. | failing | 1 | X
             it fails and is silent   | instance/db-1 .......X__; instance/db-2 ..........                           | failing | 2 | .X__
             it fails as others join  | instance/db-1 .......XXX; instance/db-2 ________..; instance/db-3 _________. | failing | 1 | .XXX
-            a new host fails, dies   | instance/db-1 _______X__; instance/db-2 ..........                           | failing | 1 | .X..
+            a new host fails, dies   | instance/db-1 _______X__; instance/db-2 ..........                           | failing | 2 | .X__
             prod is silent           | env/prod ......____; env/staging ..........                                  | overdue | 1 | .____
             a database is silent     | db/a-pgsql ........__; db/a-mssql ..........                                 | overdue | 1 | .__
             a namespace is silent    | ns/a/pod/etl-SLOT-POD ........__; ns/b/pod/etl-SLOT-POD ..........           | overdue | 1 | .__
@@ -55,6 +55,17 @@ class CheckPatternsTest {
             CI has healed            | attempt/rNIGHT .......X..                                                    | ok      | 0 | ..
             the last build fails     | attempt/rNIGHT .........X                                                    | failing | 1 | ...X
             CI stops                 | attempt/rNIGHT .......___                                                    | overdue | 1 | .___
+            a new crontab is broken  | instance/db-1 ..........; instance/db-2 ______.___                           | overdue | 1 | .___
+            two of them are          | instance/db-1 ..........; instance/db-2 ______.___; instance/db-3 ______.___ | overdue | 2 | .___
+            hosts join after a trial | instance/db-1 _____X____; instance/db-2 _______...; instance/db-3 ________.. | failing | 2 | ___
+            staging builds succeed   | env/prod/build/NIGHT _______X__; env/staging/build/NIGHT ..........          | failing | 2 | X__
+            another team succeeds    | team/a/attempt/rNIGHT .......X__; team/b/attempt/rNIGHT ..........           | failing | 2 | X__
+            CI stops for prod        | env/prod/attempt/rNIGHT .......___; env/staging/attempt/rNIGHT ..........    | overdue | 1 | .___
+            CI runs beside a host    | instance/db-1 ..........; attempt/rNIGHT ......X...                          | ok      | 0 | ...
+            one good build follows   | build/NIGHT ........X.                                                       | ok      | 0 | .X.
+            a build is retried late  | build/NIGHT .....L....                                                       | ok      | 0 | ....
+            a date is retried late   | ds/2026-03-1NIGHT .....L....                                                 | ok      | 0 | ....
+            builds in a pool         | agent/a/build/NIGHT ._._._X___; agent/b/build/NIGHT _._._._...               | ok      | 0 | ...
             a rerun by hand          | instance/db-1 .........X; instance/laptop _________.                         | failing | 1 | X
             the same, mended         | instance/db-1 .........X; instance/laptop _________. run_labels=instance     | ok      | 0 | X.
             a pool of agents         | agent/a ._._._.___; agent/b _._._._...                                       | overdue | 1 | ___
@@ -126,10 +137,10 @@ class CheckPatternsTest {
         assertThat(marksOf(job)).endsWith(strip);
         // A refusal is the reason for the missing run after it.
         assertThat(scene.samples("quorumgate_job_problem"))
-                .hasSize(source == Source.REFUSAL ? Math.min(1, alerts) : alerts);
+                .hasSize(source == Source.REFUSAL && state.equals("failing") ? 1 : alerts);
         assertThat(counts())
                 .containsExactly(
-                        source == Source.REFUSAL ? 0 : count(nights, "XR"), count(nights, ".R"), count(nights, "D"));
+                        source == Source.REFUSAL ? 0 : count(nights, "XRL"), count(nights, ".RL"), count(nights, "D"));
         JsonNode listed = scene.cli("etl");
         assertThat(listed.get("state").asText()).isEqualTo(state);
         assertThat(marksOf(listed)).isEqualTo(marksOf(job));
@@ -143,7 +154,7 @@ class CheckPatternsTest {
         scene.server.log.clear();
         scene.at(lastNight.minus(Duration.ofDays(NIGHTS)))
                 .rules(
-                        "rules: [{match: '{}', failed_when: 'ok == 0', resource_labels: [instance, env, db, ns, pod, node, attempt, agent]"
+                        "rules: [{match: '{}', failed_when: 'ok == 0', resource_labels: [instance, env, db, ns, pod, node, attempt, agent, build, team, ds]"
                                 + (expires ? ", expire_after: 1s, keep_push_time: 0s" : "") + "}]");
         StringBuilder all = new StringBuilder();
         for (int night = 0; night < NIGHTS; night++) {
@@ -152,10 +163,12 @@ class CheckPatternsTest {
                 String[] parts = (sender + " ").split(" ", -1);
                 char fate = parts[1].charAt(night);
                 all.append(fate);
-                for (char attempt : (fate == 'R' ? "X." : fate == '_' ? "" : String.valueOf(fate)).toCharArray()) {
+                for (char attempt :
+                        (fate == 'R' || fate == 'L' ? "X." : fate == '_' ? "" : String.valueOf(fate)).toCharArray()) {
                     String labels = parts[0].replace("SLOT", "" + (29_000_000 + 1440 * night))
                             .replace("POD", "x" + (2000 + pods++))
                             .replace("NIGHT", "" + night);
+                    time = time.plus(Duration.ofHours(fate == 'L' && attempt == '.' ? 14 : 0));
                     run(source, labels, attempt, "?expected_every=1d&" + parts[2]);
                 }
             }

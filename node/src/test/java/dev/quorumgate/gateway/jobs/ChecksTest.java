@@ -6,6 +6,8 @@ import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.rules.Permissions;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +16,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: the settings, the counts and the failures of one check do not affect another. */
@@ -79,14 +83,64 @@ class ChecksTest {
                 .asString()
                 .contains("pushed_instance=\"x\"", "severity=\"info\"", "schedule_origin=\"learned\"");
         List<Job.Advice> advice = job().checks().get(0).advice();
-        assertThat(advice)
-                .extracting(Job.Advice::parameter)
-                .containsExactly("run_labels=instance", "expected_every=1h");
-
-        server.rules("rules:\n" + advice.get(1).rule());
-        assertThat(alerts()).singleElement().asString().doesNotContain("learned");
+        assertThat(advice).extracting(Job.Advice::parameter).containsExactly("expected_every=1h");
 
         server.rules("rules:\n" + advice.get(0).rule());
+        assertThat(alerts()).singleElement().asString().doesNotContain("learned");
+
+        List<String> withoutRule = List.of("pushed_instance=\"x\"", "severity=\"info\"");
+        server.rules("rules: [{match: '{}', expected_every: 1h, labels: {severity: page}}]");
+        assertThat(scene.states()).containsExactly("a overdue");
+        assertThat(alerts()).singleElement().asString().contains(withoutRule);
+
+        server.rules("rules: [{match: '{}', expected_every: 1d}]");
+        assertThat(alerts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aRuleDoesNotHideAHostThatHasStatedItsSchedule(int runs) throws IOException {
+        for (int hours = 9; hours >= 0; hours--) {
+            for (String host : hours > 9 - runs ? List.of("x", "y") : List.of("y")) {
+                ping(hours + "H", "/instance/" + host + "?expected_every=1h");
+            }
+        }
+        List<String> withoutRule = alerts();
+
+        server.rules("rules: [{match: '{}', expected_every: 1h}]");
+
+        assertThat(scene.states()).containsExactly("a overdue");
+        assertThat(alerts()).hasSize(1).isEqualTo(withoutRule);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"instance/x, instance/y, each_group: true", "env/x/build/N, env/y/build/N, run_labels: [build]"})
+    void applyingASharedScheduleNamesTheSetting(String one, String other, String setting, @TempDir Path directory)
+            throws IOException {
+        for (String hours : List.of("3", "2")) {
+            ping(hours + "H", "/" + one.replace("N", hours));
+            ping(hours + "H", "/" + other.replace("N", hours));
+        }
+        List<Boolean> warned = new ArrayList<>();
+        for (String added : List.of("", setting, "each_group: false")) {
+            Path file = Files.writeString(
+                    directory.resolve("rules.yml"), "rules: [{match: '{}', expected_every: 1h, " + added + "}]");
+            warned.add(scene.command("rules", "apply", file.toString())
+                    .err()
+                    .contains("to alert on each, add " + setting));
+        }
+        assertThat(warned).containsExactly(true, false, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"build=1", "ds=2026-03-01"})
+    void anIdWithoutItsStarRetiresThatRun(String label) throws IOException {
+        ping("2H", "/" + label.replace('=', '/').replaceFirst("1$", "2"));
+        ping("1H", "/" + label.replace('=', '/') + "/1");
+
+        assertThat(scene.command("job", "retire", "a", "-g", label).exitCode()).isZero();
+
+        assertThat(job().groups()).isEqualTo(1);
         assertThat(alerts()).isEmpty();
     }
 
@@ -124,9 +178,10 @@ class ChecksTest {
         ping("3H", "/instance/laptop?expected_every=1h");
         ping("1H", "/instance/x?expected_every=1h");
         ping("1M", "/instance/x");
+        ping("1M", "/instance/desktop?expected_every=1h");
 
         assertThat(job().checks())
-                .hasSize(2)
+                .hasSize(3)
                 .allMatch(check ->
                         check.state() == Job.State.OK && check.expectation().isPresent());
     }
@@ -167,7 +222,7 @@ class ChecksTest {
     void buildsCountTogetherForFailAfterAndTwoGoodOnesEndTheirFailures() throws IOException {
         List<Integer> alerts = new ArrayList<>();
         for (int build = 1; build <= 4; build++) {
-            ping(9 - build + "S", "/build/" + build + (build <= 2 ? "/1" : "/0") + "?fail_after=2");
+            ping(9 - build + "S", "/instance/build-" + build + (build <= 2 ? "/1" : "/0") + "?fail_after=2");
             alerts.add(alerts().size());
         }
         assertThat(alerts).containsExactly(0, 2, 0, 0);
@@ -184,9 +239,7 @@ class ChecksTest {
                     "service.name=a host.name=db-" + host, Instant.now().minusSeconds(100 - host), Math.min(host, 1));
         }
         assertThat(job().failure().map(Fault::host)).contains("db-0");
-        assertThat(job().checks().get(0).advice())
-                .extracting(Job.Advice::parameter)
-                .containsExactly("run_labels=host_name");
+        assertThat(job().checks().get(0).advice()).isEmpty();
 
         scene.export("service.name=a host.name=db-0", Instant.now(), 1);
         assertThat(job().failure()).isEmpty();

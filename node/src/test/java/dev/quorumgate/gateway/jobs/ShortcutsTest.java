@@ -77,6 +77,22 @@ class ShortcutsTest {
     }
 
     @Test
+    void aHostThatRanOnceIsFoundInALargeFleet() {
+        replica.run(TestRules.set("rules: [{match: '{}', expected_every: 1h, run_labels: []}]"));
+        for (int hosts : List.of(300, 299)) {
+            replica.pass(Duration.ofHours(2));
+            replica.store(IntStream.range(0, hosts)
+                    .mapToObj(i -> TestPushes.put(TestPushes.key("a", "instance", "h" + i)))
+                    .toList());
+        }
+
+        assertThat(JobProblems.of(replica.view(), now()).alerts())
+                .singleElement()
+                .asString()
+                .contains("h299");
+    }
+
+    @Test
     void theLeaderForgetsOldPodsAndBuildsButNoHostAndNoSetting() {
         Map<String, List<String>> hourly = Map.of("expected_every", List.of("1h"));
         replica.run(TestRules.set("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]"));

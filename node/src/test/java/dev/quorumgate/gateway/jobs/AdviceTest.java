@@ -1,0 +1,127 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.gateway.rules.JobSettingsParser;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Goal: no offered rule hides a dead host or adds a false alarm. */
+class AdviceTest {
+    private final TestReplica replica = new TestReplica();
+
+    static IntStream seeds() {
+        return IntStream.range(0, 60);
+    }
+
+    /** Hosts run side by side, daily or on weekdays. One may die, and a laptop may stand in for it once. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void anyOfferedRuleKeepsTheStateRight(int seed) {
+        Random random = new Random(seed);
+        int hosts = 1 + random.nextInt(3);
+        int daysAWeek = random.nextBoolean() ? 5 : 7;
+        boolean pings = random.nextBoolean();
+        boolean states = pings && daysAWeek == 7 && random.nextBoolean();
+        int advisedOn = 4 + random.nextInt(40);
+        int diesOn = random.nextBoolean() ? Math.max(22, advisedOn - random.nextInt(6)) : Integer.MAX_VALUE;
+        boolean hasLaptop = hosts > 1 && random.nextBoolean();
+        for (int day = 0; day < 52; day++) {
+            for (int host = day < diesOn ? 0 : 1; host < hosts && day % 7 < daysAWeek; host++) {
+                run("h" + host, pings, states);
+            }
+            if (hasLaptop && day == diesOn) {
+                run("laptop", pings, /* states= */ false);
+            }
+            replica.pass(Duration.ofHours(12));
+            replica.store(List.of(TestPushes.put(TestPushes.key("clock"))));
+            List<Job.Advice> offered = advice();
+            if (day == advisedOn && !offered.isEmpty()) {
+                Job.State before = job().state();
+                replica.run(TestRules.set(
+                        "rules:\n" + offered.get(random.nextInt(offered.size())).rule()));
+                assertThat(job().state()).isEqualTo(before);
+            }
+            if (day < diesOn) {
+                assertThat(JobProblems.of(replica.view(), now()).alerts())
+                        .allMatch(alert -> alert.labels().containsValue("learned"));
+            } else if (day - 5 > diesOn) {
+                assertThat(job().state()).isEqualTo(Job.State.OVERDUE);
+            }
+            replica.pass(Duration.ofHours(12));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"aaaaaaaabbbb, false", "aaaaaaaabbbb, true", "ababababbbbb, true"})
+    void hostsThatTakeTurnsCanBeMerged(String hosts, boolean pings) {
+        for (char host : hosts.toCharArray()) {
+            replica.pass(Duration.ofDays(1));
+            run("vm-" + host, pings, /* states= */ pings);
+        }
+        assertThat(job().state()).isEqualTo(Job.State.OVERDUE);
+
+        replica.run(TestRules.set("rules:\n" + advice().get(0).rule()));
+
+        assertThat(job().state()).isEqualTo(Job.State.OK);
+    }
+
+    @Test
+    void theIntervalOfAWeekdayJobCoversItsWeekend() {
+        for (int day = 0; day < 18; day++) {
+            replica.pass(Duration.ofDays(1));
+            if (day % 7 < 5) {
+                run("x", /* pings= */ true, /* states= */ false);
+            }
+        }
+
+        assertThat(advice()).extracting(Job.Advice::parameter).containsExactly("expected_every=3d");
+    }
+
+    private void run(String host, boolean pings, boolean states) {
+        GroupingKey key = TestPushes.key("a", "instance", host);
+        if (pings) {
+            replica.run(new Command.Ping(
+                    key,
+                    Command.Signal.EXIT,
+                    0,
+                    0,
+                    "",
+                    "",
+                    JobSettingsParser.parse(states ? Map.of("expected_every", List.of("1d")) : Map.of()),
+                    "",
+                    true,
+                    StoreLimits.UNLIMITED,
+                    "test"));
+        } else {
+            replica.store(List.of(TestPushes.put(key)));
+        }
+    }
+
+    private List<Job.Advice> advice() {
+        return job().checks().stream().flatMap(check -> check.advice().stream()).toList();
+    }
+
+    private Instant now() {
+        return Instant.ofEpochSecond(1, replica.view().position().timeNanos());
+    }
+
+    private Job job() {
+        return new JobJudge(replica.view(), Permissions.ALL, now()).job("a").orElseThrow();
+    }
+}
