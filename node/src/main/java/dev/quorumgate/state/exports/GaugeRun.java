@@ -43,7 +43,7 @@ record GaugeRun(
     }
 
     /** Returns this run with a further export of its resource, or the next run. */
-    GaugeRun after(Match match) {
+    GaugeRun after(Match match, boolean hasLevels) {
         ExportingProcess sent = match.sent();
         if (match.beginsRun() && endsBefore(sent)) {
             return begunBy(match);
@@ -51,7 +51,8 @@ record GaugeRun(
         if (sent.keys().byTime() == 0 && !match.isLatest()) {
             return this; // a retry must not separate the parts of another export
         }
-        boolean keepsOwner = hasSameOwner(match);
+        // The starts of other metrics must not give the gauges of a named sender a second part in their sums.
+        boolean keepsOwner = hasSameOwner(match) || (sent.name() != 0 && !hasLevels);
         return new GaugeRun(
                 startNanos,
                 Math.max(lastNanos, sent.timeNanos()),

@@ -65,7 +65,8 @@ final class ProcessExport implements ExportAdder {
         this.values = new RunValues(tables, match.process(), rules.conditionsOf(key, matching), entry.totals()::spend);
         GaugeRun run = GaugeRun.begunBy(match);
         if (entry.format().gaugesFollowProcesses() && aggregation.followsProcesses()) {
-            run = tables.advanceGaugeRun(key, match);
+            boolean hasLevels = export.metrics().stream().anyMatch(each -> each.temporality() == Temporality.CURRENT);
+            run = tables.advanceGaugeRun(key, match, hasLevels);
             senders.endAttempt(true); // a refused metric must not take that back
         }
         this.levels = new LevelWriter(entry, key, tables, match, run, points, values, totals);

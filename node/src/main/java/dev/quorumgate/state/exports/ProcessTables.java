@@ -170,17 +170,20 @@ final class ProcessTables {
     }
 
     /** Adds an export to the run of its resource, and returns that run. This also keeps the process in its sums. */
-    GaugeRun advanceGaugeRun(GroupingKey key, Match match) {
+    GaugeRun advanceGaugeRun(GroupingKey key, Match match, boolean hasLevels) {
         long sender = match.sent().has(ExportingProcess.Trait.UNIQUE)
                 ? match.process().id()
                 : match.process().resource();
         SendersDelta.Open row = senders.notes(Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender), 0);
         byte[] known = row.get(GAUGE_RUN);
         GaugeRun run =
-                known == null ? GaugeRun.begunBy(match) : GaugeRun.decode(known).after(match);
+                known == null ? GaugeRun.begunBy(match) : GaugeRun.decode(known).after(match, hasLevels);
         row.put(GAUGE_RUN, run.encode());
         // A row that is opened is renewed, and so is not forgotten while the run lasts.
         senders.notes(Hash64.mix(run.owner().run(), OWNERS), 0);
+        if (!hasLevels) { // it may be a concurrent process with the same name
+            senders.notes(Hash64.mix(match.process().run(), OWNERS), 0);
+        }
         senders.notes(idOfGauges(key), 0);
         return run;
     }

@@ -203,6 +203,18 @@ class LevelsTest {
     }
 
     @Test
+    void theOtherExportsOfANamedSenderDoNotMakeItsGaugeCountTwice() {
+        etl.rule("aggregate: true, gauges: sum");
+        String resource = "service.instance.id=stable";
+        etl.export(resource, start, etl.after(1), counter("sent", DELTA, 1));
+        etl.export(resource, start, etl.after(1), gauge("inflight", 4));
+        etl.export(resource, start, etl.after(1), counter("rows", CUMULATIVE, 1));
+        etl.export(resource, start, etl.after(1), gauge("inflight", 10));
+
+        assertThat(etl.value("inflight")).isEqualTo(10);
+    }
+
+    @Test
     void aCumulativeSeriesThatIsNoLongerSentLeavesASum() {
         etl.rule("aggregate: true, gauges: sum");
         etl.export("id=a", start, etl.after(60), upDown("inflight", CUMULATIVE, 8));
