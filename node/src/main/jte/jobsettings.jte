@@ -39,8 +39,14 @@
 !{var line = first.pingLine(frame, advice.parameter());}
 <details class="extra advice" data-key="${advice.sentence()} ${advice.parameter()}" open="${first.hasProblem()}"><summary>${advice.sentence()}</summary>
 @if(line.isPresent())
-<p>Add <code>${advice.parameter()}</code> to the ping@if(page.hasSeveral()) of ${first.title()}@endif@if(advice.checks().size() > 1) and ${Format.count(advice.checks().size() - 1, "more check")}@endif:</p>
+!{var isForOne = advice.checks().size() == 1 && !advice.parameter().startsWith("run_labels");}
+@if(isForOne)
+<p>Add <code>${advice.parameter()}</code> to the ping@if(page.hasSeveral()) of ${first.title()}@endif:</p>
 @template.copyable(base = frame.base(), text = line.get(), what = "the ping with this setting")
+@else
+<%-- A line with the labels of one host, pasted on another, would report for the wrong one. --%>
+<p>Add <code>?${advice.parameter()}</code> to the ping URL on each host that runs this job.</p>
+@endif
 @endif
 <p>${line.isPresent() ? "Or add" : "Add"} this to the <a href="docs?page=docs/rules.md">rules</a>:</p>
 @template.copyable(base = "", text = advice.rules(), what = "the rule")

@@ -180,7 +180,7 @@ final class JobCalls {
                 .ifPresent(known -> summary.setDescription(
                         "a ping from " + known.source() + " has stated " + RuleKey.describe(known.settings()) + " at "
                                 + Instant.ofEpochSecond(0, known.sinceNanos()).truncatedTo(ChronoUnit.SECONDS)
-                                + "; a rule wins"));
+                                + "; a rule would override this"));
         job.suggestedRule().ifPresent(summary::setSuggestedRule);
         return summary.build();
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,20 +29,27 @@ public final class KeyPatterns {
     private static final Pattern ID =
             Pattern.compile("(?!\\d+$)[0-9a-f]{12}|[0-9a-f]{64}|\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
 
-    /** Also with a time, a name, or the run type that Airflow puts first. */
-    private static final Pattern DATE =
-            Pattern.compile("(?:(.+-)|\\w+__)?20[2-9]\\d([-_]?)(0\\d|1[0-2])\\2[0-3]\\d([T_ ]\\d\\d[\\d:.+Z_-]*)?");
+    /** Also with a time, a name, or the run type that Airflow puts first. A host may be named like db-20240111. */
+    private static final Pattern DATE = Pattern.compile(
+            "(?:(.+-)(?!\\d{8}$)|\\w+__)?20[2-9]\\d([-_]?)(0\\d|1[0-2])\\2[0-3]\\d([T_ ]\\d\\d[\\d:.+Z_-]*)?");
 
-    /** Matches name=value. A value without a digit, as in run=weekly, is a chosen name. */
+    /** Matches name=value. Values such as weekly or arm64 are chosen names. */
     private static final Pattern BUILD = Pattern.compile(
-            "(run|build|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|(ci_)?job_?(id|number))=\\D*\\d.*|pipeline=\\d+");
+            "(run|build|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|(ci_)?job_?(id|number))="
+                    + "(?!(?!run|build)[a-z]{2,}\\d{1,2}$|x86)\\D*\\d.*|pipeline=\\d+");
 
-    private static final Pattern AGENT = Pattern.compile("agent|runner");
+    private static final Pattern PREVIEW = Pattern.compile("(pr|mr|review|preview)[-_/\\d]");
+
+    /** Matches in name=value. Beside a star, each idle agent, old version or deleted branch would be a lasting check. */
+    private static final Pattern SHORT_LIVED = Pattern.compile(
+            "agent|runner|worker|executor|(version|commit|sha)=|(branch|^ref)=(?!(main|master)$)|=ci-\\d{1,3}$|="
+                    + PREVIEW);
+
     private static final Set<String> SCOPES =
-            Set.of("team", "env", "environment", "deployment_environment", "deployment_environment_name");
+            Set.of("team", "stage", "env", "environment", "deployment_environment", "deployment_environment_name");
     private static final Pattern NUMBER_OF_A_RUN = Pattern.compile("(run|build|pipeline)[-_]?\\d+|(ci-)?\\d{4,11}");
     private static final Set<String> NODES = Set.of("node", "node_name", "k8s_node_name");
-    private static final int LENGTH_MIN = 8;
+    private static final int LENGTH_MIN = 12;
     private static final int LENGTH_MAX = 253;
 
     private KeyPatterns() {}
@@ -53,11 +61,9 @@ public final class KeyPatterns {
         for (int i = 0; i < key.labels().size(); i++) {
             Label label = key.labels().get(i);
             String lasting = lastingPart(label);
-            // With a star, each idle agent of a pool would become overdue.
-            if (lasting.equals(label.value())
-                    && isBuild(label)
-                    && key.labels().stream().noneMatch(KeyPatterns::isAgent)) {
-                lasting = "*";
+            String ofRun = lasting.equals(label.value()) ? withoutRun(label) : lasting;
+            if (!ofRun.equals(lasting) && key.labels().stream().noneMatch(KeyPatterns::isShortLived)) {
+                lasting = ofRun;
             }
             if (!lasting.equals(label.value())) {
                 labels = labels == null ? new ArrayList<>(key.labels()) : labels;
@@ -76,7 +82,7 @@ public final class KeyPatterns {
         return rest.removeIf(label -> names.contains(label.name())) ? GroupingKey.of(rest) : key;
     }
 
-    /** Returns the value of a label, with a star for what a container platform or a scheduler has generated. */
+    /** Returns the value of a label, with a star for what a container platform has generated. */
     public static String lastingPart(Label label) {
         String value = label.value();
         boolean namesPod = label.name().contains("pod");
@@ -93,9 +99,6 @@ public final class KeyPatterns {
                 || (namesPod && name.usePattern(OTHER_POD).matches())) {
             return name.group(1) + "-*";
         }
-        if (value.contains("20") && name.usePattern(DATE).matches()) {
-            return Objects.toString(name.group(1), "") + "*";
-        }
         return name.usePattern(ID).matches() ? "*" : value;
     }
 
@@ -104,10 +107,7 @@ public final class KeyPatterns {
         StringBuilder numbers = new StringBuilder();
         for (Label label : key.labels()) {
             Matcher pod = POD_OF_CRON_JOB.matcher(label.value().length() > LENGTH_MAX ? "" : label.value());
-            boolean isNumber = isBuild(label)
-                    || (!label.name().equals(GroupingKey.JOB)
-                            && NUMBER_OF_A_RUN.matcher(label.value()).matches());
-            numbers.append(isNumber ? label.value() : pod.matches() ? pod.group(2) : "");
+            numbers.append(isNumber(label) ? label.value() : pod.matches() ? pod.group(2) : "");
         }
         return numbers.toString();
     }
@@ -115,13 +115,37 @@ public final class KeyPatterns {
     /** Returns the labels that name a team or an environment. */
     public static List<Label> scope(GroupingKey key) {
         List<Label> scope = new ArrayList<>(key.labels());
-        scope.removeIf(label -> !SCOPES.contains(label.name()));
+        scope.removeIf(label ->
+                !SCOPES.contains(label.name()) || PREVIEW.matcher(label.value()).lookingAt());
         return scope;
     }
 
-    private static boolean isAgent(Label label) {
+    /** Returns the value of a label, with a star for a build or a date. */
+    private static String withoutRun(Label label) {
+        if (isBuild(label)) {
+            return "*";
+        }
+        boolean mayBeDate =
+                label.value().length() <= LENGTH_MAX && !label.name().equals(GroupingKey.JOB);
+        Matcher date = DATE.matcher(mayBeDate ? label.value() : "");
+        return date.matches() ? Objects.toString(date.group(1), "") + "*" : label.value();
+    }
+
+    /** Returns the labels that builds without a star share; empty if this is no such build. */
+    public static Optional<List<Label>> pipeline(GroupingKey address) {
+        List<Label> rest = new ArrayList<>(address.labels());
+        return rest.removeIf(KeyPatterns::isNumber) ? Optional.of(rest) : Optional.empty();
+    }
+
+    private static boolean isNumber(Label label) {
+        return isBuild(label)
+                || (!label.name().equals(GroupingKey.JOB)
+                        && NUMBER_OF_A_RUN.matcher(label.value()).matches());
+    }
+
+    private static boolean isShortLived(Label label) {
         return !label.name().equals(GroupingKey.JOB)
-                && AGENT.matcher(label.name() + "=" + label.value()).find();
+                && SHORT_LIVED.matcher(label.name() + "=" + label.value()).find();
     }
 
     private static boolean isBuild(Label label) {

@@ -219,6 +219,16 @@ final class CheckRuns {
         return families;
     }
 
+    Optional<List<Label>> pipeline() {
+        return policy().plan().rule().isEmpty() && isOneOff()
+                ? KeyPatterns.pipeline(check.key().labels())
+                : Optional.empty();
+    }
+
+    CheckRuns with(JobPolicy policy, Optional<Job.Description> stated, Instant now) {
+        return new CheckRuns(new Check(check.key(), policy, stated, check.groups()), job, now);
+    }
+
     Family family() {
         return new Family(policy().plan(), KeyPatterns.scope(check.key().labels()));
     }

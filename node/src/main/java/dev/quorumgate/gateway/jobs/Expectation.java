@@ -72,9 +72,7 @@ record Expectation(
         Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
         for (CheckRuns each : checks) {
             JobPolicy policy = policies.computeIfAbsent(each.policy(), JobPolicy::withoutRule);
-            Check check = each.check();
-            originals.put(
-                    new CheckRuns(new Check(check.key(), policy, check.stated(), check.groups()), job, now), each);
+            originals.put(each.with(policy, each.check().stated(), now), each);
         }
         List<Expectation> missed = new ArrayList<>();
         for (Expectation each : of(List.copyOf(originals.keySet()), job, now, /* isWholeJob= */ false)) {

@@ -48,7 +48,7 @@ record Explanations(Verdict verdict) {
                 }
                 if (isSilent(check)) {
                     yield "It has missed a run, but any group meets " + scheduleOf(check)
-                            + ". To expect each host, add each_group: true to that rule, or run_labels for pods.";
+                            + ". To expect each host, add each_group: true to that rule, or run_labels for pods, builds and dates.";
                 }
                 yield check.policy().isLearned() || check.policy().schedule().isPresent()
                         ? "No run is overdue by " + scheduleOf(check) + ", so it is ok until a run fails or is missed."
@@ -115,16 +115,17 @@ record Explanations(Verdict verdict) {
                                 < WEEK_OF_RUNS.toSeconds())) {
             return Optional.empty();
         }
-        long pause = history.pauses().stream()
-                .mapToLong(PushHistory.Pause::seconds)
-                .reduce(check.longestPauseSeconds(), Math::max);
+        long pause =
+                history.pauses().stream().mapToLong(PushHistory.Pause::seconds).reduce(0, Math::max);
         Duration every = rounded(
                 pause > learned.toSeconds() + Due.tolerance(learned.toSeconds()) / 2
                         ? Duration.ofSeconds(pause)
                         : learned);
         long last = TimeUnit.NANOSECONDS.toSeconds(isOneOfSeveral ? check.lastRunNanos() : verdict.lastRunNanos());
-        if (new IntervalSchedule(every).after(last).isOverdue(verdict.now())
-                != (verdict.stateOf(check) == Job.State.OVERDUE)) {
+        // An agent of a pool pauses longer than its job.
+        if (check.longestPauseSeconds() > every.toSeconds() + Due.tolerance(every.toSeconds())
+                || new IntervalSchedule(every).after(last).isOverdue(verdict.now())
+                        != (verdict.stateOf(check) == Job.State.OVERDUE)) {
             return Optional.empty();
         }
         String interval = Quantities.shortText(every);

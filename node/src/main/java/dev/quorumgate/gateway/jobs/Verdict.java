@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.metrics.model.Label;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,11 +23,29 @@ final class Verdict {
         this.facts = facts;
         this.now = now;
         facts.checks().forEach(check -> checks.add(new CheckRuns(check, facts, now)));
+        followLatestBuilds();
         Failures judge = new Failures(checks);
         checks.forEach(check -> judge.of(check).ifPresent(failure -> failures.put(check, failure)));
         this.expectations = Expectation.of(checks, facts, now, /* isWholeJob= */ true);
         expectations.forEach(
                 expectation -> expectation.checks().forEach(check -> byCheck.putIfAbsent(check, expectation)));
+    }
+
+    /** An old build without a star never states a new schedule, and nothing would meet its old one. */
+    private void followLatestBuilds() {
+        Map<List<Label>, Check> latest = new HashMap<>();
+        checks.stream()
+                .filter(each -> checks.size() > 1 && each.check().stated().isPresent())
+                .sorted(Comparator.comparingLong(each -> each.check().latest().latestNanos()))
+                .forEach(each -> each.pipeline().ifPresent(labels -> latest.put(labels, each.check())));
+        checks.replaceAll(each -> latest.isEmpty()
+                ? each
+                : each.pipeline()
+                        .map(latest::get)
+                        .filter(last ->
+                                !last.policy().plan().equals(each.policy().plan()))
+                        .map(last -> each.with(last.policy(), last.stated(), now))
+                        .orElse(each));
     }
 
     Job.State stateOf(CheckRuns check) {

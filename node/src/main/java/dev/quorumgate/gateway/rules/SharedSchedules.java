@@ -11,15 +11,20 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Finds rules whose schedule any of several lasting checks can meet, so that a silent one does not raise the rule's alert. */
 public final class SharedSchedules {
+    /** Fewer may be the stages or retries of one run. */
+    private static final int PINGS_MIN = 4;
+
     private record Sharing(int position, String job) {}
 
     private SharedSchedules() {}
@@ -30,6 +35,7 @@ public final class SharedSchedules {
                 .map(rule -> rule.timing().flatMap(Schedule::of).map(Schedule::interval))
                 .toList();
         Map<Sharing, GroupingKey> firstGroups = new HashMap<>();
+        Set<GroupingKey> addresses = new HashSet<>();
         Map<Integer, String> warnings = new TreeMap<>();
         BiConsumer<GroupingKey, Group> visitor = (key, group) -> {
             int position = next.positionOf(key, Rule::timing);
@@ -38,7 +44,7 @@ public final class SharedSchedules {
                     && isShared(key, next)
                     && intervals
                             .get(position)
-                            .filter(interval -> isLasting(group, interval))
+                            .filter(interval -> isLasting(group, interval, addresses))
                             .isPresent()) {
                 GroupingKey first = firstGroups.computeIfAbsent(new Sharing(position, key.job()), any -> key);
                 if (!KeyPatterns.address(first).equals(KeyPatterns.address(key))) {
@@ -60,10 +66,13 @@ public final class SharedSchedules {
                 && rules.first(key, Rule::runLabels, Matching.DIRECT).isEmpty();
     }
 
-    private static boolean isLasting(Group group, Duration interval) {
+    /** @param addresses those with a star that earlier groups have had */
+    private static boolean isLasting(Group group, Duration interval, Set<GroupingKey> addresses) {
+        GroupingKey address = KeyPatterns.address(group.key());
+        boolean hasRepeated = group.runs().pings().ended().size() >= PINGS_MIN
+                || group.pace().lastNanos() - group.pace().firstNanos() >= interval.toNanos() / 2;
         return group.runs().settings().runLabels().isEmpty()
-                && (group.pace().lastNanos() - group.pace().firstNanos() >= interval.toNanos() / 2
-                        || generatedLabels(group.key()).findAny().isPresent());
+                && (hasRepeated || (!address.equals(group.key()) && !addresses.add(address)));
     }
 
     private static Stream<String> generatedLabels(GroupingKey key) {

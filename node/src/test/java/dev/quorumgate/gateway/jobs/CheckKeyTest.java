@@ -24,6 +24,8 @@ class CheckKeyTest {
         "instance, etl-2026-12-30, etl-*",
         "ci_pipeline_id, 7, *",
         "run, weekly, weekly",
+        "build, arm64, arm64",
+        "instance, db-20240111, db-20240111",
         "pipeline, s3-sync, s3-sync",
         "port, 5432, 5432",
         "run, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30, *"

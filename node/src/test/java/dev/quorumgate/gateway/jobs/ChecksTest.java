@@ -282,12 +282,13 @@ class ChecksTest {
         assertThat(scene.strip("a")).isEqualTo("failed missed missed");
     }
 
-    @Test
-    void oldBuildsFollowANewScheduleAndMayPingTwice() throws IOException {
-        ping("50H", "/build/1?expected_every=1h");
-        ping("49H59M", "/build/1/1");
-        ping("26H", "/build/2?expected_every=1d");
-        ping("2H", "/build/3?expected_every=1d");
+    @ParameterizedTest
+    @ValueSource(strings = {"/build/", "/instance/build-", "/agent/x/build/"})
+    void oldBuildsFollowANewScheduleAndMayPingTwice(String build) throws IOException {
+        ping("50H", build + "1?expected_every=1h");
+        ping("49H59M", build + "1/1");
+        ping("26H", build + "2?expected_every=1d");
+        ping("2H", build + "3?expected_every=1d");
 
         assertThat(alerts()).isEmpty();
     }
