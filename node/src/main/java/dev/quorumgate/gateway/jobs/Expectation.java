@@ -48,12 +48,11 @@ record Expectation(
             int before = all.size();
             alone.forEach(check -> stated(List.of(check), /* isOwn= */ true).ifPresent(all::add));
             boolean hasLasting = all.size() > before;
-            List<CheckRuns> sharing =
-                    alike.stream().filter(check -> check.policy().isShared()).toList();
+
             Optional<Expectation> ofAny = alone.size() == alike.size() ? Optional.empty() : stated(alike, false);
             if (ofAny.filter(any -> alike.size() > 1 && (hasLasting || !any.due.isOverdue(now)))
                     .isPresent()) {
-                all.addAll(withoutRule(sharing, job, now));
+                all.addAll(withoutRule(alike, job, now));
                 CheckRuns.byFamily(alike).forEach((family, its) -> all.addAll(leftBehind(family, its, now)));
             }
             // Beside lasting checks, it is overdue only when they are, and needs no alert of its own.
@@ -70,10 +69,10 @@ record Expectation(
     private static List<Expectation> withoutRule(List<CheckRuns> checks, JobFacts job, Instant now) {
         Map<JobPolicy, JobPolicy> policies = new IdentityHashMap<>();
         Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
-        for (CheckRuns each : checks) {
+        checks.stream().filter(each -> each.policy().isShared()).forEach(each -> {
             JobPolicy policy = policies.computeIfAbsent(each.policy(), JobPolicy::withoutRule);
             originals.put(each.with(policy, each.check().stated(), now), each);
-        }
+        });
         List<Expectation> missed = new ArrayList<>();
         for (Expectation each : of(List.copyOf(originals.keySet()), job, now, /* isWholeJob= */ false)) {
             List<CheckRuns> its = each.checks.stream().map(originals::get).toList();

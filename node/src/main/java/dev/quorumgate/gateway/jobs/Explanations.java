@@ -2,7 +2,6 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.gateway.address.RuleText;
-import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.gateway.schedule.IntervalSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.format.NameRules;
@@ -11,7 +10,6 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -98,41 +96,27 @@ record Explanations(Verdict verdict) {
                 .filter(any -> check.policy().isLearned())
                 .flatMap(known -> known.schedule().get())
                 .filter(Schedule::isRegular)
-                .flatMap(learned -> scheduleFor(check, learned.interval()))
+                .flatMap(usual -> verdict.facts().history().flatMap(past -> scheduleFor(check, past, usual.interval())))
                 .ifPresent(advice::add);
         return advice;
     }
 
     /** The rule must match no other check, or that would meet its schedule. */
-    private Optional<Job.Advice> scheduleFor(CheckRuns check, Duration learned) {
-        PushHistory history = verdict.facts().history().orElse(null);
+    private Optional<Job.Advice> scheduleFor(CheckRuns check, PushHistory history, Duration learned) {
         boolean isOneOfSeveral =
                 verdict.checks().size() > 1 && !verdict.checks().stream().allMatch(CheckRuns::isOneOff);
-        if (history == null
-                || (isOneOfSeveral && check.isOneOff())
-                || (learned.toHours() >= 6
-                        && (isOneOfSeveral ? check.age().toSeconds() : history.last() - history.first())
-                                < WEEK_OF_RUNS.toSeconds())) {
-            return Optional.empty();
-        }
-        long pause =
-                history.pauses().stream().mapToLong(PushHistory.Pause::seconds).reduce(0, Math::max);
-        Duration every = rounded(
-                pause > learned.toSeconds() + Due.tolerance(learned.toSeconds()) / 2
-                        ? Duration.ofSeconds(pause)
-                        : learned);
+        Schedule every = IntervalSchedule.covering(history, learned);
+        long age = isOneOfSeveral ? check.age().toSeconds() : history.last() - history.first();
         long last = TimeUnit.NANOSECONDS.toSeconds(isOneOfSeveral ? check.lastRunNanos() : verdict.lastRunNanos());
-        // An agent of a pool pauses longer than its job.
-        if (check.longestPauseSeconds() > every.toSeconds() + Due.tolerance(every.toSeconds())
-                || new IntervalSchedule(every).after(last).isOverdue(verdict.now())
-                        != (verdict.stateOf(check) == Job.State.OVERDUE)) {
+        if ((isOneOfSeveral && check.isOneOff())
+                || (learned.toHours() >= 6 && age < WEEK_OF_RUNS.toSeconds())
+                || check.longestPauseSeconds() > every.after(0).overdue() // an agent of a pool
+                || every.after(last).isOverdue(verdict.now()) != (verdict.stateOf(check) == Job.State.OVERDUE)) {
             return Optional.empty();
         }
-        String interval = Quantities.shortText(every);
-        List<Label> match = new ArrayList<>((isOneOfSeveral
-                        ? check.check().key().labels()
-                        : GroupingKey.ofJob(verdict.facts().name()))
-                .labels());
+        String interval = Quantities.shortText(every.interval());
+        List<Label> match = new ArrayList<>(check.check().key().labels().labels());
+        match.removeIf(label -> !isOneOfSeveral && !label.name().equals(GroupingKey.JOB));
         verdict.checks().stream()
                 .limit(isOneOfSeveral ? COMPARED_MAX : 0)
                 .flatMap(other -> other.check().key().labels().names().stream())
@@ -167,14 +151,12 @@ record Explanations(Verdict verdict) {
         List<CheckRuns> lasting = all.stream()
                 .filter(each -> each.equals(check) || !each.isOneOff())
                 .toList();
+        CheckRuns.Family family = check.family();
         boolean takeTurns = lasting.size() <= COMPARED_MAX
                 && all.stream().filter(each -> each.check().hasContainers()).count() < 2
-                && all.stream()
-                        .allMatch(each ->
-                                each.family().scope().equals(check.family().scope()))
-                && lasting.stream()
-                        .allMatch(one -> one.family().equals(check.family())
-                                && all.stream().noneMatch(one::ranBeside));
+                && all.stream().allMatch(each -> each.family().scope().equals(family.scope()))
+                && lasting.stream().map(CheckRuns::family).allMatch(family::equals)
+                && lasting.stream().noneMatch(one -> all.stream().anyMatch(one::ranBeside));
         return Optional.of(new Job.Advice(
                         "This job has since run with another " + String.join(" and ", names)
                                 + ". If that run did the same work, as on a replacement host or in a pool of agents, let a run on any of them count for all.",
@@ -195,13 +177,5 @@ record Explanations(Verdict verdict) {
                 .distinct()
                 .sorted()
                 .toList();
-    }
-
-    /** A nightly job pauses for a day, even if that was a second less. */
-    private static Duration rounded(Duration interval) {
-        ChronoUnit unit = interval.toHours() >= 6
-                ? ChronoUnit.HOURS
-                : interval.toSeconds() >= 55 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
-        return interval.plus(unit.getDuration().dividedBy(2)).truncatedTo(unit);
     }
 }
