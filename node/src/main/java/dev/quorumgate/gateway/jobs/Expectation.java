@@ -67,7 +67,7 @@ record Expectation(
 
     /** A check that has missed the schedule of its rule is judged as if there were no rule, although others have met it. */
     private static List<Expectation> withoutRule(List<CheckRuns> checks, JobFacts job, Instant now) {
-        Map<JobPolicy, JobPolicy> policies = new IdentityHashMap<>();
+        IdentityHashMap<JobPolicy, JobPolicy> policies = new IdentityHashMap<>();
         Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
         checks.stream().filter(each -> each.policy().isShared()).forEach(each -> {
             JobPolicy policy = policies.computeIfAbsent(each.policy(), JobPolicy::withoutRule);

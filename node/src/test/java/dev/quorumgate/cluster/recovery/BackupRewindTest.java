@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +79,8 @@ class BackupRewindTest {
             push(scene.at(FUTURE), "etl", "a 1\n");
             push(scene.at(FUTURE.plusSeconds(1)), "etl", "# TYPE m counter\nm 1\n");
 
-            Group group = rewound(scene.server.log.latest(), NOW).byKey().get(GroupingKey.ofJob("etl"));
+            Group group = Objects.requireNonNull(
+                    rewound(scene.server.log.latest(), NOW).byKey().get(GroupingKey.ofJob("etl")));
 
             assertThat(group.failure().timeNanos()).isGreaterThan(group.pushTimeNanos());
         }
@@ -95,7 +97,7 @@ class BackupRewindTest {
 
             Groups rewound = rewound(ahead, NOW);
 
-            Group ended = rewound.byKey().get(GroupingKey.ofJob("ended"));
+            Group ended = Objects.requireNonNull(rewound.byKey().get(GroupingKey.ofJob("ended")));
             assertThat(ended.pace().longestPauseSeconds()).isEqualTo(600);
             assertThat(ended.runs().pings().last().orElseThrow().duration()).isEmpty();
             assertThat(rewound.history().ledgers().of("ended").longestSeconds()).isZero();

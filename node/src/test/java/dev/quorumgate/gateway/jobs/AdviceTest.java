@@ -70,9 +70,9 @@ class AdviceTest {
     @ParameterizedTest
     @CsvSource({"aaaaaaaabbbb, false", "aaaaaaaabbbb, true", "ababababbbbb, true"})
     void hostsThatTakeTurnsCanBeMerged(String hosts, boolean pings) {
-        for (char host : hosts.toCharArray()) {
+        for (int day = 0; day < hosts.length(); day++) {
             replica.pass(Duration.ofDays(1));
-            run("vm-" + host, pings, /* states= */ pings);
+            run("vm-" + hosts.charAt(day), pings, /* states= */ pings);
         }
         assertThat(job().state()).isEqualTo(Job.State.OVERDUE);
 
