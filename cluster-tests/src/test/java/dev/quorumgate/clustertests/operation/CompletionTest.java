@@ -53,7 +53,8 @@ class CompletionTest {
         assertThat(bash(script, "se")).containsExactly("serve");
         assertThat(bash(script, "serve", "--cluster.j")).containsExactly("--cluster.join");
         assertThat(bash(script, "sta")).containsExactly("status");
-        assertThat(bash(script, "backup", "")).containsExactlyInAnyOrder("save", "inspect", "verify", "restore", "rewind");
+        assertThat(bash(script, "backup", ""))
+                .containsExactlyInAnyOrder("save", "inspect", "verify", "restore", "rewind");
         assertThat(bash(script, "import", "--dry")).containsExactly("--dry-run");
         assertThat(bash(script, "status", "--output", "j")).containsExactly("json");
         assertThat(bash(script, "completion", "f")).containsExactly("fish");
