@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.faults;
 
+import dev.quorumgate.clustertests.harness.ClusterNode;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +18,12 @@ record Degradation(
     enum Place {
         LEADER,
         FOLLOWER,
-        OTHER
+        OTHER;
+
+        /** @param nodes in the order of these constants */
+        ClusterNode in(List<ClusterNode> nodes) {
+            return nodes.get(List.of(values()).indexOf(this));
+        }
     }
 
     static Degradation fsync(int leaderMillis, int followerMillis, int otherMillis) {

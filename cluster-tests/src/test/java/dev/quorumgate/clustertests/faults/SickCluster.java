@@ -180,7 +180,7 @@ final class SickCluster {
     /** @param nodes in the order of {@link Degradation.Place} */
     Faults.Step begin(Degradation fault, List<ClusterNode> nodes) throws Exception {
         List<ClusterNode> lossy =
-                fault.lossy().stream().map(place -> nodes.get(place.ordinal())).toList();
+                fault.lossy().stream().map(place -> place.in(nodes)).toList();
         for (ClusterNode node : nodes) {
             disks.slowDown(node, Duration.ofMillis(fault.syncMillis().get(nodes.indexOf(node))));
             for (ClusterNode sender : lossy.contains(node) ? cluster.except(node) : lossy) {

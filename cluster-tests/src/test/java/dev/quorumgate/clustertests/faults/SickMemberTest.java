@@ -126,14 +126,14 @@ class SickMemberTest {
                         Stream.of(Place.values())
                                 .filter(place -> !fault.dying().equals(Optional.of(place)))
                                 .map(place -> new TimedPushes(
-                                        row + place, nodes.get(place.ordinal()).gateway())))
+                                        row + place, place.in(nodes).gateway())))
                 .toList();
 
         Faults.Step heal = cluster.begin(fault, nodes);
         run.note(nodes + " are degraded since " + Instant.now());
         if (fault.dying().isPresent()) {
             pushEachSecond(targets, PROMISED);
-            nodes.get(fault.dying().get().ordinal()).kill();
+            fault.dying().get().in(nodes).kill();
         }
         pushEachSecond(targets, PROMISED.multipliedBy(2));
         run.note(fault + ": " + targets.stream().map(TimedPushes::awaitSummary).toList());
