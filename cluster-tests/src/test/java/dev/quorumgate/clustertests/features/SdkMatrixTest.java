@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -83,15 +84,16 @@ class SdkMatrixTest {
 
         Map<Row, Instant> ended = new HashMap<>();
         for (Row row : rows) {
-            copy(row, routes.get(row.route), "dropped", "orders");
+            copy(row, Objects.requireNonNull(routes.get(row.route)), "dropped", "orders");
             ended.put(row, Instant.now());
         }
         truth.keySet().removeIf(series -> series.startsWith(GAUGE));
         for (Row row : rows) {
             Awaitility.await()
                     .atMost(BETWEEN_RUNS.multipliedBy(2))
-                    .until(() -> Instant.now().isAfter(ended.get(row).plus(BETWEEN_RUNS)));
-            copy(row, routes.get(row.route), "orders", "users", "invoices");
+                    .until(() -> Instant.now()
+                            .isAfter(Objects.requireNonNull(ended.get(row)).plus(BETWEEN_RUNS)));
+            copy(row, Objects.requireNonNull(routes.get(row.route)), "orders", "users", "invoices");
         }
         for (NodeProcess collector : collectors) {
             assertThat(collector.stop()).as("it has sent its queue").isZero();
