@@ -68,7 +68,7 @@ class RefusalRecorderTest {
         server.put("/metrics/job/before", "m one\n");
         long begin = System.nanoTime();
         for (int i = 0; i < 300; i++) {
-            server.put("/metrics/job/flood/run/" + i, "m one\n");
+            server.put("/metrics/job/flood/instance/" + i, "m one\n");
         }
         server.put("/metrics/job/after", "m one\n");
 

@@ -88,7 +88,7 @@ class JobPageTest {
 
         assertThat(server.get("/").text()).contains(">learned</span>");
         assertThat(page("a"))
-                .containsOnlyOnce("/$code?expected_every=1h")
+                .containsOnlyOnce("?expected_every=1h")
                 .contains("learned from its runs", "- match: '{instance=\"x\"", "- match: '{instance=\"y\"");
     }
 
