@@ -39,7 +39,7 @@ final class ArrivingMessage extends ServerStreamTracer {
     private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
     private final CompletableFuture<Void> announced = new CompletableFuture<>();
     private final CompletableFuture<ByteBuilder> bytes = new CompletableFuture<>();
-    private final BodyMemory.Share memory;
+    private final BodyMemory.Reservation memory;
     private final PushQueue.Place place;
     private final BodyLimit limit;
     private final Executor executor;
@@ -49,7 +49,7 @@ final class ArrivingMessage extends ServerStreamTracer {
     private boolean isAwaited;
 
     ArrivingMessage(ServerLimits limits, Executor executor) {
-        this.memory = limits.bodies().memory().share();
+        this.memory = limits.bodies().memory().newReservation();
         this.place = limits.pushes().place(memory, executor);
         this.limit = limits.bodies().limit();
         this.executor = executor;

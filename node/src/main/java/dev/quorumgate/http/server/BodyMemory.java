@@ -16,11 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The memory for bodies that are arriving, over HTTP and gRPC. A body that finds no room is paused: it is not read, so its client waits.
+ * Backpressure for request bodies that are arriving, over HTTP and gRPC. Each body holds a {@link Reservation}. If that cannot grow, the body is
+ * paused: it is not read, so flow control holds its client back. A burst thus costs latency instead of rejected pushes.
  *
- * <p>While there is plenty, a body takes only what has arrived, so a mere announcement delays no other client. Beyond that it must reserve its whole
- * length, or half-read bodies would fill the memory and wait for each other. The oldest reservation may always grow, because a length can be
- * unknown. A body that stalls while others need its memory is refused. Thread-safe.
+ * <p>While memory is plentiful, a reservation covers only what has arrived, so a mere announcement delays no other client. Beyond that it must cover
+ * the whole length, or half-read bodies would fill the memory and wait for each other. The oldest such reservation may always grow, because a length
+ * can be unknown. A body that stalls while others need its memory is rejected. Thread-safe.
  */
 public final class BodyMemory {
     /** The length of a body that does not announce it. */
@@ -31,33 +32,80 @@ public final class BodyMemory {
 
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
-    private final long bytesMax;
+    private final Limits limits;
     private final RequestBodies.Pace pace;
 
+    /** Bodies that are too short to be paused. */
     private final Pool brief = new Pool();
+
+    /** Bodies that hold memory for what has arrived. */
     private final Pool growing = new Pool();
-    private final Pool reserved = new Pool();
-    private final NavigableSet<Share> paused = new TreeSet<>(Comparator.comparingLong(share -> share.rank));
+
+    /** Bodies that hold memory for their whole length, so they can finish. */
+    private final Pool whole = new Pool();
+
+    private final NavigableSet<Reservation> paused =
+            new TreeSet<>(Comparator.comparingLong(reservation -> reservation.rank));
 
     /** The bodies for whose clients the node is waiting. Only these can stall. */
-    private final Set<Share> awaited = new HashSet<>();
+    private final Set<Reservation> awaited = new HashSet<>();
 
     private long ranks;
     private boolean isWatching;
 
     BodyMemory(long bytesMax, RequestBodies.Pace pace) {
-        this.bytesMax = bytesMax;
+        this.limits = Limits.of(bytesMax);
         this.pace = pace;
+    }
+
+    /**
+     * The thresholds, in bytes. They are staggered so that large bodies pause first, and leave memory for small ones.
+     *
+     * @param smallLength a body that announces at most this length is small
+     * @param assumedLength the whole length of a body that announces none
+     * @param growingForLarge a large body may fill the growing pool up to this, and must then reserve its whole length
+     * @param growingForUnknown the same for the start of a body of unknown length, which only looks small
+     * @param growingForSmall the same for a small body
+     * @param totalForWhole a body may reserve its whole length while all pools stay within this
+     * @param totalForUnknown a body of unknown length may grow while all pools stay within this
+     * @param total a body of known length may grow while all pools stay within this
+     * @param totalForBrief brief bodies cannot be paused, so they may overdraw the total up to this
+     * @param briefGuarantee brief bodies always get this much, even if one huge body has overdrawn the total
+     */
+    private record Limits(
+            long smallLength,
+            long assumedLength,
+            long growingForLarge,
+            long growingForUnknown,
+            long growingForSmall,
+            long totalForWhole,
+            long totalForUnknown,
+            long total,
+            long totalForBrief,
+            long briefGuarantee) {
+        static Limits of(long bytesMax) {
+            return new Limits(
+                    /* smallLength= */ bytesMax / 64,
+                    /* assumedLength= */ bytesMax / 16,
+                    /* growingForLarge= */ bytesMax / 4,
+                    /* growingForUnknown= */ bytesMax / 8 * 3,
+                    /* growingForSmall= */ bytesMax / 2,
+                    /* totalForWhole= */ bytesMax / 8 * 7,
+                    /* totalForUnknown= */ bytesMax / 16 * 15,
+                    /* total= */ bytesMax,
+                    /* totalForBrief= */ bytesMax / 8 * 9,
+                    /* briefGuarantee= */ bytesMax / 8);
+        }
     }
 
     /** The bodies that got their memory in the same way, with the oldest first. */
     private static final class Pool {
-        private final Set<Share> shares = new LinkedHashSet<>();
+        private final Set<Reservation> reservations = new LinkedHashSet<>();
         private long bytes;
     }
 
-    /** The memory of one body. */
-    public final class Share {
+    /** The memory that one body holds. It starts empty, and grows until it is closed. */
+    public final class Reservation {
         private Pool pool = growing;
         private long own;
         private long wanted;
@@ -74,7 +122,7 @@ public final class BodyMemory {
         private boolean isClosed;
 
         /**
-         * Asks for the memory to hold so many bytes in all. The future also completes if the share is closed.
+         * Asks for the memory to hold so many bytes in all. The future also completes if the reservation is closed.
          *
          * @param announced the length of the whole body, or {@link #UNKNOWN}
          */
@@ -105,7 +153,8 @@ public final class BodyMemory {
                     if (isClosed || more <= 0) {
                         return;
                     }
-                    while (brief.bytes + more > bytesMax / 8 && usedBytes() + more > bytesMax / 8 * 9) {
+                    while (brief.bytes + more > limits.briefGuarantee()
+                            && usedBytes() + more > limits.totalForBrief()) {
                         if (!refuseStalled(calls)) {
                             throw shortage();
                         }
@@ -119,15 +168,14 @@ public final class BodyMemory {
 
         /** Small bodies find room here that large ones must leave. */
         private boolean isSmall() {
-            return length == UNKNOWN ? wanted <= 2 * EACH_BYTES : length <= bytesMax / 64;
+            return length == UNKNOWN ? wanted <= 2 * EACH_BYTES : length <= limits.smallLength();
         }
 
         private boolean tryToGrow() {
-            // A body of unknown length only looks small, so it leaves room for those that are.
-            long smallMax = length == UNKNOWN ? bytesMax / 8 * 3 : bytesMax / 2;
-            long usedMax = length == UNKNOWN ? bytesMax / 16 * 15 : bytesMax;
+            long smallMax = length == UNKNOWN ? limits.growingForUnknown() : limits.growingForSmall();
+            long usedMax = length == UNKNOWN ? limits.totalForUnknown() : limits.total();
             boolean fits = pool == growing
-                    && growing.bytes - own + wanted <= (isSmall() ? smallMax : bytesMax / 4)
+                    && growing.bytes - own + wanted <= (isSmall() ? smallMax : limits.growingForLarge())
                     && usedBytes() - own + wanted <= usedMax;
             if (fits) {
                 hold(growing, wanted);
@@ -135,26 +183,26 @@ public final class BodyMemory {
             return fits;
         }
 
-        private boolean tryToReserve() {
-            long whole = Math.max(wanted, length == UNKNOWN ? bytesMax / 16 : EACH_BYTES + length);
-            boolean fits = reserved.shares.isEmpty()
-                    || reserved.shares.iterator().next() == this
-                    || usedBytes() - own + whole <= bytesMax / 8 * 7;
+        private boolean tryToReserveWhole() {
+            long bytes = Math.max(wanted, length == UNKNOWN ? limits.assumedLength() : EACH_BYTES + length);
+            boolean fits = whole.reservations.isEmpty()
+                    || whole.reservations.iterator().next() == this
+                    || usedBytes() - own + bytes <= limits.totalForWhole();
             if (fits) {
-                hold(reserved, whole);
+                hold(whole, bytes);
             }
             return fits;
         }
 
         private void hold(Pool target, long bytes) {
             if (target != pool) {
-                pool.shares.remove(this);
+                pool.reservations.remove(this);
             }
             pool.bytes -= own;
             pool = target;
             own = bytes;
             pool.bytes += own;
-            pool.shares.add(this);
+            pool.reservations.add(this);
         }
 
         /**
@@ -204,7 +252,7 @@ public final class BodyMemory {
         private void free() {
             isClosed = true;
             awaited.remove(this);
-            pool.shares.remove(this);
+            pool.reservations.remove(this);
             pool.bytes -= own;
             own = 0;
         }
@@ -218,8 +266,8 @@ public final class BodyMemory {
         }
     }
 
-    public Share share() {
-        return new Share();
+    public Reservation newReservation() {
+        return new Reservation();
     }
 
     /** @param isWatch whether the timer calls, which also looks for stalled bodies */
@@ -227,11 +275,11 @@ public final class BodyMemory {
         List<Runnable> calls = new ArrayList<>(); // made without the lock
         synchronized (this) {
             while (!paused.isEmpty()) {
-                Share next = reserved.shares.stream()
+                Reservation next = whole.reservations.stream()
                         .findFirst()
                         .filter(paused::contains)
                         .orElseGet(paused::first);
-                if (next.tryToGrow() || next.tryToReserve()) {
+                if (next.tryToGrow() || next.tryToReserveWhole()) {
                     next.endPause(calls);
                 } else if (isWatch && refuseStalled(calls)) {
                     preferNewest();
@@ -241,7 +289,7 @@ public final class BodyMemory {
             }
             if (isWatch) {
                 // A small body that has met a full memory must not wait for all large ones before it.
-                for (Share each : List.copyOf(paused)) {
+                for (Reservation each : List.copyOf(paused)) {
                     if (each.isSmall() && each.tryToGrow()) {
                         each.endPause(calls);
                     }
@@ -260,7 +308,7 @@ public final class BodyMemory {
     /** Clients often stall together, and a paused one does not show it. A new client must not wait until each of them has been tried. */
     private void preferNewest() {
         if (paused.first().rank > 0) {
-            Share newest = paused.last();
+            Reservation newest = paused.last();
             paused.remove(newest);
             newest.rank = -newest.rank;
             paused.add(newest);
@@ -269,8 +317,8 @@ public final class BodyMemory {
 
     private boolean refuseStalled(List<Runnable> calls) {
         long now = System.nanoTime();
-        Share slowest = awaited.stream()
-                .max(Comparator.comparingLong(share -> share.behindAt(now)))
+        Reservation slowest = awaited.stream()
+                .max(Comparator.comparingLong(reservation -> reservation.behindAt(now)))
                 .orElse(null);
         if (slowest == null || slowest.behindAt(now) <= pace.slowAfter().toNanos()) {
             return false;
@@ -286,7 +334,7 @@ public final class BodyMemory {
     }
 
     public synchronized long usedBytes() {
-        return brief.bytes + growing.bytes + reserved.bytes;
+        return brief.bytes + growing.bytes + whole.bytes;
     }
 
     /** Returns the number of bodies that wait for their clients. */

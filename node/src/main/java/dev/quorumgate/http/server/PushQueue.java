@@ -67,14 +67,14 @@ public final class PushQueue {
     }
 
     /** Creates the place of a request, which frees the memory of its body at the end. */
-    public Place place(BodyMemory.Share body, Executor executor) {
+    public Place place(BodyMemory.Reservation body, Executor executor) {
         return new Place(body, executor);
     }
 
     /** The place of one request. */
     public final class Place {
         private final Executor executor;
-        private final BodyMemory.Share body;
+        private final BodyMemory.Reservation body;
         private boolean isCompressed;
         private long buffered;
         private long number;
@@ -86,12 +86,12 @@ public final class PushQueue {
         private boolean isCounted;
         private boolean isOver;
 
-        private Place(BodyMemory.Share body, Executor executor) {
+        private Place(BodyMemory.Reservation body, Executor executor) {
             this.body = body;
             this.executor = executor;
         }
 
-        BodyMemory.Share body() {
+        BodyMemory.Reservation body() {
             return body;
         }
 

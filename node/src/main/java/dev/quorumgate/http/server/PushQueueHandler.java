@@ -34,7 +34,7 @@ public final class PushQueueHandler extends Handler.Wrapper {
             return super.handle(request, response, callback);
         }
         PushQueue.Place place = queue.place(
-                bodies.memory().share(),
+                bodies.memory().newReservation(),
                 request.getConnectionMetaData().getConnector().getExecutor());
         place.announce(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
         // A request that waits is not idle. Jetty would fail it, and after half a second if the node is stopping.

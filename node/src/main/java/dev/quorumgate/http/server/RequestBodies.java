@@ -130,7 +130,7 @@ public final class RequestBodies {
         return body.arrived
                 .thenCompose(done ->
                         place.map(own -> own.comeBack(body.bytes.length())).orElse(NOW))
-                .whenComplete((turn, failure) -> body.share.close())
+                .whenComplete((turn, failure) -> body.reservation.close())
                 .thenApply(turn -> body.bytes);
     }
 
@@ -318,7 +318,7 @@ public final class RequestBodies {
     private final class Kept extends Arriving {
         private final long announced;
         private final Optional<PushQueue.Place> place;
-        private final BodyMemory.Share share;
+        private final BodyMemory.Reservation reservation;
         private final long pausedBeforeNanos;
         private ByteBuilder bytes;
 
@@ -326,8 +326,8 @@ public final class RequestBodies {
             super(request);
             this.announced = announced;
             this.place = place;
-            this.share = place.map(PushQueue.Place::body).orElseGet(memory::share);
-            this.pausedBeforeNanos = share.pausedNanos();
+            this.reservation = place.map(PushQueue.Place::body).orElseGet(memory::newReservation);
+            this.pausedBeforeNanos = reservation.pausedNanos();
             this.bytes = new ByteBuilder(firstCapacity(announced));
         }
 
@@ -336,8 +336,8 @@ public final class RequestBodies {
             if (partBytes > limit.bytes() - bytes.length()) {
                 throw limit.refusal();
             }
-            share.received(partBytes);
-            return isBrief(announced) ? NOW : share.growTo(capacityFor(partBytes), announced);
+            reservation.received(partBytes);
+            return isBrief(announced) ? NOW : reservation.growTo(capacityFor(partBytes), announced);
         }
 
         /** The array doubles when it is full, up to the length of the body. */
@@ -365,14 +365,14 @@ public final class RequestBodies {
         @Override
         void awaitClient() {
             if (isBrief(announced)) {
-                share.takeNow(bytes.array().length);
+                reservation.takeNow(bytes.array().length);
             }
-            share.awaitClient(this::giveUp);
+            reservation.awaitClient(this::giveUp);
         }
 
         @Override
         long pausedNanos() {
-            return share.pausedNanos() - pausedBeforeNanos;
+            return reservation.pausedNanos() - pausedBeforeNanos;
         }
     }
 

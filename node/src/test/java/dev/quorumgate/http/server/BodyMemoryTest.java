@@ -62,15 +62,16 @@ class BodyMemoryTest {
     @ValueSource(longs = {0, 12})
     void chunkedBodiesLeaveRoomForASmallOne(long reserved) {
         BodyMemory memory = new BodyMemory(16 << 20, RequestBodies.Pace.DEFAULT);
-        List<BodyMemory.Share> shares =
-                Stream.generate(memory::share).limit(1000).toList();
-        assertThat(memory.share().growTo(reserved << 20, reserved << 20)).isDone();
-        assertThat(shares.stream().map(share -> share.growTo(0, BodyMemory.UNKNOWN)))
+        List<BodyMemory.Reservation> reservations =
+                Stream.generate(memory::newReservation).limit(1000).toList();
+        assertThat(memory.newReservation().growTo(reserved << 20, reserved << 20))
+                .isDone();
+        assertThat(reservations.stream().map(reservation -> reservation.growTo(0, BodyMemory.UNKNOWN)))
                 .anyMatch(room -> !room.isDone());
 
-        assertThat(memory.share().growTo(100_000, 100_000)).isDone();
+        assertThat(memory.newReservation().growTo(100_000, 100_000)).isDone();
 
-        shares.forEach(BodyMemory.Share::close);
+        reservations.forEach(BodyMemory.Reservation::close);
     }
 
     @Test
@@ -95,7 +96,7 @@ class BodyMemoryTest {
                 .pace(Duration.ofSeconds(2), 1 << 30)
                 .idleTimeout(Duration.ofSeconds(2))
                 .start()) {
-            BodyMemory.Share other = occupy(server, MEMORY / 16 * 13);
+            BodyMemory.Reservation other = occupy(server, MEMORY / 16 * 13);
             RawConnection client = send(server, CHUNKED + CHUNK + "0\r\n\r\n");
             await().during(Duration.ofSeconds(3))
                     .until(() -> server.bodies.memory().paused() == 1 && server.queue.waiting() == 0);
@@ -110,7 +111,7 @@ class BodyMemoryTest {
     @Test
     void aBodyIsDroppedIfItsClientHasGoneDuringALongPause() throws IOException {
         try (TestServer server = patient().start()) {
-            BodyMemory.Share other = occupy(server, MEMORY);
+            BodyMemory.Reservation other = occupy(server, MEMORY);
             RawConnection client = send(server, TWO_PARTS + PART + PART);
             client.endSending();
             await().during(Duration.ofMillis(1100))
@@ -127,10 +128,10 @@ class BodyMemoryTest {
         return TestServer.with().arrivingMemory(MEMORY).slowAfter(Duration.ofDays(1));
     }
 
-    private static BodyMemory.Share occupy(TestServer server, long bytes) {
-        BodyMemory.Share share = server.bodies.memory().share();
-        share.growTo(bytes, bytes).join();
-        return share;
+    private static BodyMemory.Reservation occupy(TestServer server, long bytes) {
+        BodyMemory.Reservation reservation = server.bodies.memory().newReservation();
+        reservation.growTo(bytes, bytes).join();
+        return reservation;
     }
 
     private RawConnection send(TestServer server, String text) throws IOException {
