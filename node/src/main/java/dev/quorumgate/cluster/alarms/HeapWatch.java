@@ -44,7 +44,6 @@ public final class HeapWatch implements Closeable {
     /** The store grows if it has this many times the size that it had at the last full collection. */
     private static final double GROWN = 1.01;
 
-    private static final int COLLECTIONS_IN_VAIN = 2;
     /** The usual number of checks between two full collections: half a minute. */
     private static final int CALM = 120;
 
@@ -56,6 +55,21 @@ public final class HeapWatch implements Closeable {
 
     /** How long the tables may take to shrink. */
     private static final long SHRINKING_MILLIS_MAX = 5000;
+
+    /**
+     * How far the watch has escalated towards the alarm. The alarm itself is not a phase: {@code alarm clear} can end it, so only the board knows
+     * whether it is raised.
+     */
+    private enum Phase {
+        /** The heap is not full, or may be full of garbage. */
+        NORMAL,
+        /** The garbage is gone, but reads or groups that the cluster has deleted may still fill the heap. */
+        COLLECTED_ONCE,
+        /** Reads have given way, so only smaller tables can still avert the alarm. */
+        COLLECTED_TWICE,
+        /** The leader has time to shrink the tables. Only a further collection shows what that has freed. */
+        SHRINKING_TABLES
+    }
 
     /** What the node stores. */
     public interface Contents {
@@ -102,15 +116,17 @@ public final class HeapWatch implements Closeable {
     private final String self;
     private final AlarmBoard board;
     private final OwnerThread thread = new OwnerThread("heap-watch");
-    private int looksSinceCollection = CALM;
+    private int checksSinceCollection = CALM;
     private int pause = CALM;
-    private int inVain;
+    private Phase phase = Phase.NORMAL;
     private boolean hasGrown;
     private volatile boolean isTight;
-    private boolean awaitsTables;
     private long shrinkingMillis;
     private long sizeAtCollection;
     private long lastUsed = -1;
+
+    /** The heap recovered in {@link Phase#SHRINKING_TABLES}, so the next escalation continues that phase. */
+    private boolean isShrinkingSuspended;
 
     /** What reads held at the collection after the previous check. */
     private long heldByReads;
@@ -168,14 +184,36 @@ public final class HeapWatch implements Closeable {
 
     /** The time until the next check. */
     long periodMillis() {
-        if (inVain > 0 && hasGrown) {
+        if (phase != Phase.NORMAL && hasGrown) {
             return URGENT_MILLIS;
         }
         return fullBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : CHECK_MILLIS;
     }
 
     void check() {
-        looksSinceCollection = Math.min(PAUSE_MAX, looksSinceCollection + (int) (periodMillis() / CHECK_MILLIS));
+        checksSinceCollection = Math.min(PAUSE_MAX, checksSinceCollection + (int) (periodMillis() / CHECK_MILLIS));
+        long used = measure();
+        if (used < LOOSE * maxBytes) {
+            isTight = false;
+            shrinkingMillis = 0;
+        }
+        if (board.has(Alarm.Kind.NOMEMORY, self)) {
+            checkRoom(used);
+        } else if (used < fullBytes) {
+            isShrinkingSuspended |= phase == Phase.SHRINKING_TABLES;
+            phase = Phase.NORMAL;
+        } else {
+            switch (phase) {
+                case NORMAL -> collectIfDue(used);
+                case COLLECTED_ONCE -> collectAgain(used);
+                case COLLECTED_TWICE -> shrinkTablesOrRaise(used);
+                case SHRINKING_TABLES -> collectOnceShrunk(used);
+            }
+        }
+    }
+
+    /** Returns the bytes that count towards the alarm, and offers free memory to the caches. */
+    private long measure() {
         long measured = usedBytes.getAsLong();
         if (measured != lastUsed) { // the same room must not be offered twice
             reads.limitGrowth(Math.max(0, roomyBytes - measured));
@@ -187,25 +225,15 @@ public final class HeapWatch implements Closeable {
         if (used < NEARLY_OVERFLOWING * maxBytes && !board.has(Alarm.Kind.NOMEMORY, self)) {
             used -= contents.requestBytes(); // a burst ends by itself, and sooner if its pushes are stored
         }
-        if (used < LOOSE * maxBytes) {
-            isTight = false;
-            shrinkingMillis = 0;
-        }
-        if (board.has(Alarm.Kind.NOMEMORY, self)) {
-            checkRoom(used);
-        } else if (used < fullBytes) {
-            inVain = 0;
-        } else if (inVain == COLLECTIONS_IN_VAIN) {
-            shrinkTablesOrRaise(used);
-        } else if (inVain > 0) {
-            collectAgain(used);
-        } else {
-            hasGrown = storeHasGrown();
-            if (isCollectionDue(used)) {
-                inVain++;
-                caughtUp = reads.catchUp();
-                collectAll();
-            }
+        return used;
+    }
+
+    private void collectIfDue(long used) {
+        hasGrown = storeHasGrown();
+        if (isCollectionDue(used)) {
+            phase = Phase.COLLECTED_ONCE;
+            caughtUp = reads.catchUp();
+            collectAll();
         }
     }
 
@@ -214,7 +242,7 @@ public final class HeapWatch implements Closeable {
             caughtUp = reads.catchUp();
         }
         if (caughtUp.isDone() && !caughtUp.isCompletedExceptionally()) {
-            inVain++;
+            countSecondCollection();
             collectWithoutReads();
         } else if (used >= NEARLY_OVERFLOWING * maxBytes) {
             collectBeforeOverflow(used);
@@ -228,14 +256,19 @@ public final class HeapWatch implements Closeable {
         }
         collectWithoutReads();
         if (usedBytes.getAsLong() - heldByReads >= NEARLY_OVERFLOWING * maxBytes) {
-            inVain++;
+            countSecondCollection();
         } else {
             hasGrown = false;
         }
     }
 
+    private void countSecondCollection() {
+        phase = isShrinkingSuspended ? Phase.SHRINKING_TABLES : Phase.COLLECTED_TWICE;
+        isShrinkingSuspended = false;
+    }
+
     private boolean isCollectionDue(long used) {
-        return hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY);
+        return hasGrown || checksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY);
     }
 
     private boolean storeHasGrown() {
@@ -243,25 +276,37 @@ public final class HeapWatch implements Closeable {
     }
 
     private void shrinkTablesOrRaise(long used) {
-        isTight = true;
-        boolean hasTime = shrinkingMillis < SHRINKING_MILLIS_MAX && used < NEARLY_OVERFLOWING * maxBytes;
-        if (hasTime && contents.tablesCanShrink()) {
-            shrinkingMillis += periodMillis();
-            awaitsTables = true;
-        } else if (awaitsTables) {
-            awaitsTables = false;
-            collectWithoutReads();
+        if (giveTablesTime(used)) {
+            phase = Phase.SHRINKING_TABLES;
         } else {
-            inVain = 0;
+            phase = Phase.NORMAL;
             pause = HURRY;
             raise(used);
         }
     }
 
+    private void collectOnceShrunk(long used) {
+        if (!giveTablesTime(used)) {
+            phase = Phase.COLLECTED_TWICE;
+            collectWithoutReads();
+        }
+    }
+
+    /** Asks for smaller tables, and returns whether it is worth waiting another period for them. */
+    private boolean giveTablesTime(long used) {
+        isTight = true;
+        boolean hasTime = shrinkingMillis < SHRINKING_MILLIS_MAX && used < NEARLY_OVERFLOWING * maxBytes;
+        if (!hasTime || !contents.tablesCanShrink()) {
+            return false;
+        }
+        shrinkingMillis += periodMillis();
+        return true;
+    }
+
     private void checkRoom(long used) {
         if (used < roomyBytes) {
             board.clear(Alarm.Kind.NOMEMORY, self);
-        } else if (looksSinceCollection >= pause) {
+        } else if (checksSinceCollection >= pause) {
             pause = Math.min(2 * pause, PAUSE_MAX);
             collectWithoutReads();
             long left = usedBytes.getAsLong() - heldByReads;
@@ -278,7 +323,7 @@ public final class HeapWatch implements Closeable {
     }
 
     private void collectAll() {
-        looksSinceCollection = 0;
+        checksSinceCollection = 0;
         sizeAtCollection = contents.storeBytes();
         collect.run();
     }
