@@ -213,7 +213,7 @@ final class NodeAssembly implements Closeable {
         HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule, alarms.heapUse());
         NodeMetrics metrics = metrics(identity, node, lastBackup);
         metrics.showScheduledBackups(() -> schedule.map(ScheduledBackups::status));
-        RuleMetrics ruleMetrics = metrics.showRules(node::latest, node::tableRoom);
+        RuleMetrics ruleMetrics = metrics.showRules(node::latest, node::tableQuota);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
         CommandAppender appender = new CommandAppender(commands);
         NodeServices services = services(identity, node, reader, appender, metrics, admin);
@@ -257,7 +257,7 @@ final class NodeAssembly implements Closeable {
         }
         MissingUsers.warn(identity.node(), node.latest(), webConfig);
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
-        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands, alarms.admission()::tableRoom));
+        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands, alarms.admission()::tableQuota));
         parts.opened("first scrape", FirstScrape.start(node.latest(), alarms.readMemory()));
         schedule.ifPresent(each -> parts.opened("scheduled backups", each.start(own.get())));
         parts.opened("heap sizer", HeapSizer.start());
@@ -414,7 +414,7 @@ final class NodeAssembly implements Closeable {
         metrics.showLimits(node::latest, pushSettings.rules().store());
         metrics.showSenders(
                 node::latest,
-                () -> Math.min(config.otlp().senderBytes(), node.tableRoom().senderBytes()));
+                () -> Math.min(config.otlp().senderBytes(), node.tableQuota().senderBytes()));
         metrics.showLastBackup(lastBackup);
         metrics.showDroppedLogLines(Logging::droppedLines);
         metrics.showJobs(() -> JobProblems.of(node.latest(), Instant.now()));

@@ -7,7 +7,7 @@ import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
@@ -29,7 +29,7 @@ final class ScratchLog implements CommandLog, GroupsReader {
         long index = groups.position().appliedIndex() + 1;
         byte[] commands = CommandCodec.encode(List.of(CommandCodec.encode(command)));
         byte[] stamp = CommandCodec.encodeStamp(
-                TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()), LogFormat.NEWEST, 0, TableRoom.UNLIMITED);
+                TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()), LogFormat.NEWEST, 0, TableQuota.UNLIMITED);
         try {
             ByteBuffer entry = ByteBuffer.allocate(commands.length + stamp.length)
                     .put(commands)

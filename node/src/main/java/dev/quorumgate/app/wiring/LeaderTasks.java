@@ -15,7 +15,7 @@ import dev.quorumgate.gateway.rules.LevelRecounter;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -46,10 +46,10 @@ public final class LeaderTasks {
         return thread;
     }
 
-    public static OwnerThread startBacklogWatch(RaftNode node, CommandLog log, Supplier<TableRoom> room) {
+    public static OwnerThread startBacklogWatch(RaftNode node, CommandLog log, Supplier<TableQuota> quota) {
         OwnerThread thread = new OwnerThread("backlog");
         thread.every(
-                BacklogWatch.PAUSE_MILLIS, new BacklogWatch(node::latest, log::append, () -> leads(node), room)::run);
+                BacklogWatch.PAUSE_MILLIS, new BacklogWatch(node::latest, log::append, () -> leads(node), quota)::run);
         return thread;
     }
 

@@ -29,7 +29,7 @@ import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.server.ReadMemory;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -152,9 +152,9 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         disk = Optional.of(watch);
 
         heapUse.addState(node::latest);
-        heapUse.limitTables(node::tableRoom);
+        heapUse.limitTables(node::tableQuota);
         heapUse.limitTables(
-                () -> new TableRoom(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE));
+                () -> new TableQuota(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE));
         heapUse.add(HeapPlan.Part.COMMANDS, node::heldBytes);
         heap = Optional.of(watches.opened("heap watch", HeapWatch.start(heapUse, reads(node), self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::statistics, self.name(), board)));

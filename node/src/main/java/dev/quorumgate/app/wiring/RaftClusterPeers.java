@@ -45,7 +45,7 @@ final class RaftClusterPeers implements ClusterPeers {
                 Duration.between(
                         Instant.now(),
                         Instant.EPOCH.plusNanos(node.latest().position().timeNanos())),
-                node.tableRoom(),
+                node.tableQuota(),
                 disk.latest());
     }
 

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.alarms;
 
 import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.common.text.ByteCount;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +17,10 @@ public final class HeapUse implements HeapWatch.Contents {
     private static final int NAMED_MAX = 4;
 
     private final HeapPlan plan;
-    private final TableRoom tightRoom;
+    private final TableQuota tightQuota;
     private final Map<HeapPlan.Part, LongSupplier> parts = new ConcurrentSkipListMap<>();
     private volatile Supplier<Groups> latest = () -> Groups.EMPTY;
-    private volatile Supplier<TableRoom> room;
+    private volatile Supplier<TableQuota> quota;
 
     /**
      * The memory of one part.
@@ -32,9 +32,9 @@ public final class HeapUse implements HeapWatch.Contents {
 
     /** @param senderBytes the value of {@code --otlp.sender-memory} */
     public HeapUse(HeapPlan plan, long senderBytes) {
-        this.tightRoom = plan.tables(senderBytes, true);
+        this.tightQuota = plan.tables(senderBytes, true);
         this.plan = plan;
-        this.room = () -> plan.tables(senderBytes, false);
+        this.quota = () -> plan.tables(senderBytes, false);
     }
 
     public HeapPlan plan() {
@@ -50,20 +50,20 @@ public final class HeapUse implements HeapWatch.Contents {
         latest = views;
         add(HeapPlan.Part.TRASH, () -> views.get().history().trash().bytes());
         add(HeapPlan.Part.SENDERS, () -> views.get().history().senders().bytes());
-        add(HeapPlan.Part.KEYS, () -> views.get().history().usedRoom().keys() * HeapPlan.KEY_BYTES);
+        add(HeapPlan.Part.KEYS, () -> views.get().history().usedQuota().keys() * HeapPlan.KEY_BYTES);
     }
 
     /** Adds a limit for the shares of the replicated tables, which other members and flags may lower. */
-    public synchronized void limitTables(Supplier<TableRoom> limit) {
-        Supplier<TableRoom> before = room;
-        room = () -> before.get().min(limit.get());
+    public synchronized void limitTables(Supplier<TableQuota> limit) {
+        Supplier<TableQuota> before = quota;
+        quota = () -> before.get().min(limit.get());
     }
 
     private long shareOf(HeapPlan.Part part) {
         return switch (part) {
-            case TRASH -> room.get().trashBytes();
-            case SENDERS -> room.get().senderBytes();
-            case KEYS -> room.get().keys() * HeapPlan.KEY_BYTES;
+            case TRASH -> quota.get().trashBytes();
+            case SENDERS -> quota.get().senderBytes();
+            case KEYS -> quota.get().keys() * HeapPlan.KEY_BYTES;
             default -> plan.bytesOf(part);
         };
     }
@@ -106,7 +106,7 @@ public final class HeapUse implements HeapWatch.Contents {
 
     @Override
     public boolean tablesCanShrink() {
-        return !latest.get().history().usedRoom().fitsInto(tightRoom);
+        return !latest.get().history().usedQuota().fitsInto(tightQuota);
     }
 
     @Override

@@ -7,7 +7,7 @@ import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.cluster.reports.ReportPoller;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public final class LeaderRound implements ReportPoller.Listener {
         this.nanos = nanos;
         this.clocks = new ClockWatch(peers.local().self().name(), board);
         this.handover = new LeaderHandover(peers, nanos, thread);
-        this.tenure = new Tenure(0, nanos.getAsLong(), TableRoom.UNLIMITED);
+        this.tenure = new Tenure(0, nanos.getAsLong(), TableQuota.UNLIMITED);
     }
 
     @Override

@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.MemberStatus;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -42,17 +42,17 @@ public final class PushAdmission implements WriteAdmission {
     public long trashBytesMax() {
         return limits.refusal().isPresent()
                 ? 0
-                : Math.min(trashBytes, tableRoom().trashBytes());
+                : Math.min(trashBytes, tableQuota().trashBytes());
     }
 
     @Override
-    public TableRoom tableRoom() {
-        return ownHeap.get().tables(senderBytes).min(limits.roomOfOthers());
+    public TableQuota tableQuota() {
+        return ownHeap.get().tables(senderBytes).min(limits.quotaOfOthers());
     }
 
     @Override
     public long unpackedBytesMax() {
-        return HeapPlan.unpackedBytesMax(tableRoom());
+        return HeapPlan.unpackedBytesMax(tableQuota());
     }
 
     @Override

@@ -3,22 +3,22 @@ package dev.quorumgate.cluster.leader;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.MemberStatus;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.util.Optional;
 
 /**
  * One term of this node as the leader, or with the term 0, the time between two. Decisions use only reports that were requested during
  * the tenure: an older one could start a log format that a member cannot read, because it has been downgraded since.
  *
- * @param inheritedRoom the first room that this leader found in the log; a later one may be small only because a heap was briefly tight
+ * @param inheritedQuota the first quota that this leader found in the log; a later one may be small only because a heap was briefly tight
  */
-record Tenure(long term, long sinceNanos, TableRoom inheritedRoom) {
+record Tenure(long term, long sinceNanos, TableQuota inheritedQuota) {
     Tenure next(LocalState local, long nowNanos) {
         if (local.leaderTerm() != term) {
-            return new Tenure(local.leaderTerm(), nowNanos, local.room());
+            return new Tenure(local.leaderTerm(), nowNanos, local.quota());
         }
-        boolean hasInherited = local.leads() && !inheritedRoom.equals(TableRoom.UNLIMITED);
-        return hasInherited ? this : new Tenure(term, sinceNanos, local.room());
+        boolean hasInherited = local.leads() && !inheritedQuota.equals(TableQuota.UNLIMITED);
+        return hasInherited ? this : new Tenure(term, sinceNanos, local.quota());
     }
 
     /** The member's last report. It also counts while the member is down, because the member will return. */

@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,27 +17,27 @@ import java.util.stream.Stream;
  *
  * @param refusal why pushes are refused; empty on a follower
  * @param entry empty on a follower, and while a new leader awaits a report
- * @param roomOfOthers also on a follower, because a new leader appends entries before its first round
+ * @param quotaOfOthers also on a follower, because a new leader appends entries before its first round
  */
-record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableRoom roomOfOthers) {
-    static final WriteLimits UNKNOWN = new WriteLimits(Optional.empty(), Optional.empty(), TableRoom.UNLIMITED);
+record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQuota quotaOfOthers) {
+    static final WriteLimits UNKNOWN = new WriteLimits(Optional.empty(), Optional.empty(), TableQuota.UNLIMITED);
 
     /** The largest entry that all voters store, the voter that sets this limit, and the highest log format that all members read. */
     record EntryLimit(int bytes, String smallest, int format) {}
 
     static WriteLimits of(LocalState local, Voter own, List<MemberStatus> others, Tenure tenure, long senderBytes) {
         // A member that has not reported its heap may have the smallest.
-        TableRoom room = others.stream()
+        TableQuota quota = others.stream()
                 .map(other -> tenure.reportOf(other).flatMap(NodeReport::heap))
-                .map(heap -> heap.map(known -> known.tables(senderBytes)).orElse(tenure.inheritedRoom()))
-                .reduce(TableRoom.UNLIMITED, TableRoom::min);
+                .map(heap -> heap.map(known -> known.tables(senderBytes)).orElse(tenure.inheritedQuota()))
+                .reduce(TableQuota.UNLIMITED, TableQuota::min);
         if (!local.leads()) {
-            return new WriteLimits(Optional.empty(), Optional.empty(), room);
+            return new WriteLimits(Optional.empty(), Optional.empty(), quota);
         }
         Stream<Voter> voters = Stream.concat(
                 local.members().isVoter(local.self()) ? Stream.of(own) : Stream.empty(),
                 others.stream().filter(MemberStatus::isVoter).map(other -> voter(other, tenure)));
-        return new WriteLimits(DiskSpacePolicy.refusal(voters.toList()), entryLimit(local, others, tenure), room);
+        return new WriteLimits(DiskSpacePolicy.refusal(voters.toList()), entryLimit(local, others, tenure), quota);
     }
 
     private static Voter voter(MemberStatus voter, Tenure tenure) {

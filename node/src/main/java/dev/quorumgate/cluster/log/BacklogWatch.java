@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.log;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.Groups;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * On the leader: works off the {@link Backlog} if no other node does. The node that received a command usually resumes it, but that node may have
- * stopped. It also appends entries while the tables exceed their room, because each entry shrinks them. For one thread.
+ * stopped. It also appends entries while the tables exceed their quota, because each entry shrinks them. For one thread.
  */
 public final class BacklogWatch {
     public static final long PAUSE_MILLIS = 500;
@@ -21,7 +21,7 @@ public final class BacklogWatch {
     private final Supplier<Groups> latest;
     private final Function<Command, CompletableFuture<Outcome>> append;
     private final BooleanSupplier leads;
-    private final Supplier<TableRoom> room;
+    private final Supplier<TableQuota> quota;
 
     private long seenHash;
 
@@ -29,8 +29,8 @@ public final class BacklogWatch {
             Supplier<Groups> latest,
             Function<Command, CompletableFuture<Outcome>> append,
             BooleanSupplier leads,
-            Supplier<TableRoom> room) {
-        this.room = room;
+            Supplier<TableQuota> quota) {
+        this.quota = quota;
         this.latest = latest;
         this.append = append;
         this.leads = leads;
@@ -54,11 +54,11 @@ public final class BacklogWatch {
         }
     }
 
-    /** Older entries state no room, so more of them would not help. */
+    /** Older entries state no quota, so more of them would not help. */
     private boolean hasSurplus() {
         Groups view = latest.get();
         return view.format() >= LogFormat.FITTING_KEYS
-                && !view.history().usedRoom().fitsInto(room.get());
+                && !view.history().usedQuota().fitsInto(quota.get());
     }
 
     private boolean isApplied(Command step) {

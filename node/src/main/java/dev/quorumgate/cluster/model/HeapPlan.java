@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.model;
 
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -121,9 +121,9 @@ public record HeapPlan(long heapBytes) {
         return unpackedBytesMax(tables(0, false));
     }
 
-    /** The same for the member that has set this room, which is also known while that member is down. That is an eighth of its heap, unless it is tight. */
-    public static long unpackedBytesMax(TableRoom room) {
-        return 2 * room.trashBytes();
+    /** The same for the member that has set this quota, which is also known while that member is down. That is an eighth of its heap, unless it is tight. */
+    public static long unpackedBytesMax(TableQuota quota) {
+        return 2 * quota.trashBytes();
     }
 
     /** Returns the most that senders may take with this {@code --otlp.sender-memory}. A raised value takes room from the groups. */
@@ -132,14 +132,14 @@ public record HeapPlan(long heapBytes) {
     }
 
     /**
-     * Returns the room for the replicated tables.
+     * Returns the quota for the replicated tables.
      *
      * @param senderFlagBytes the value of {@code --otlp.sender-memory}
      * @param isTight whether the heap is so full that pushes would be refused next
      */
-    public TableRoom tables(long senderFlagBytes, boolean isTight) {
+    public TableQuota tables(long senderFlagBytes, boolean isTight) {
         int divisor = isTight ? TIGHT_PART : 1;
-        return new TableRoom(
+        return new TableQuota(
                 bytesOf(Part.TRASH) / divisor,
                 senderBytesMax(senderFlagBytes) / divisor,
                 bytesOf(Part.KEYS) / KEY_BYTES / divisor);

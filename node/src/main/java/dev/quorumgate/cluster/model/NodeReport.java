@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.model;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -208,7 +208,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
      * @param isTight whether it is so full that the replicated tables should shrink
      */
     public record Heap(HeapPlan plan, boolean isTight) {
-        public TableRoom tables(long senderBytes) {
+        public TableQuota tables(long senderBytes) {
             return plan.tables(senderBytes, isTight);
         }
     }

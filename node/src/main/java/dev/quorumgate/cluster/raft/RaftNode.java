@@ -34,7 +34,7 @@ import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
@@ -324,9 +324,9 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         }
     }
 
-    /** The room for the tables in the latest entry. */
-    public TableRoom tableRoom() {
-        return running().map(raft -> raft.stateMachine.tableRoom()).orElse(TableRoom.UNLIMITED);
+    /** The quota for the tables in the latest entry. */
+    public TableQuota tableQuota() {
+        return running().map(raft -> raft.stateMachine.tableQuota()).orElse(TableQuota.UNLIMITED);
     }
 
     /** The size of the commands that wait for the log. */

@@ -138,7 +138,7 @@ final class SkippingExecutor {
                 Collections.nCopies(count, PartialEntry.NO_COMMAND),
                 entry.format(),
                 entry.trashBytesMax(),
-                entry.room(),
+                entry.quota(),
                 List.of());
         return count == 0 ? view : attempt(view.at(entry.index() - 1), List.of(filler));
     }
@@ -189,7 +189,7 @@ final class SkippingExecutor {
                 commands,
                 entry.format(),
                 entry.trashBytesMax(),
-                entry.room(),
+                entry.quota(),
                 entry.origins());
     }
 }

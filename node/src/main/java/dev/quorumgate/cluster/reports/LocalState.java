@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.reports;
 
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param leaderTerm the term in which this node leads; 0 if it does not
  * @param recordedFormat the highest log format of the applied entries
  * @param timeAhead by how much the time of the latest entry is ahead of this node's clock; usually negative
- * @param room the room for the tables in the latest entry
+ * @param quota the quota for the tables in the latest entry
  */
 public record LocalState(
         NodeId self,
@@ -24,7 +24,7 @@ public record LocalState(
         boolean isAside,
         int recordedFormat,
         Duration timeAhead,
-        TableRoom room,
+        TableQuota quota,
         NodeReport.Disk disk) {
     public boolean leads() {
         return leaderTerm > 0;

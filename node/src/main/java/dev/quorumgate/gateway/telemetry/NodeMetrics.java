@@ -11,7 +11,7 @@ import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.NodeId;
@@ -257,8 +257,8 @@ public final class NodeMetrics {
         HeapMetrics.register(registry, use, waitingPushes);
     }
 
-    public RuleMetrics showRules(Supplier<Groups> latest, Supplier<TableRoom> room) {
-        return new RuleMetrics(registry, latest, room);
+    public RuleMetrics showRules(Supplier<Groups> latest, Supplier<TableQuota> quota) {
+        return new RuleMetrics(registry, latest, quota);
     }
 
     /** Adds the number and the size of the stored OTLP senders. */

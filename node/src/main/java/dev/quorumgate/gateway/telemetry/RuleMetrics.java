@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -14,7 +14,7 @@ public final class RuleMetrics {
     private final Counter expired;
     private final Counter expiredSeries;
 
-    RuleMetrics(PrometheusRegistry registry, Supplier<Groups> latest, Supplier<TableRoom> room) {
+    RuleMetrics(PrometheusRegistry registry, Supplier<Groups> latest, Supplier<TableQuota> quota) {
         expired = Counter.builder()
                 .name("quorumgate_groups_expired_total")
                 .help("Groups whose metrics or push times expired while this node was the leader.")
@@ -30,7 +30,7 @@ public final class RuleMetrics {
                     Groups view = latest.get();
                     callback.call((double) view.history()
                             .keys()
-                            .window(view.position().timeNanos(), room.get().keys())
+                            .window(view.position().timeNanos(), quota.get().keys())
                             .toSeconds());
                 })
                 .register(registry);

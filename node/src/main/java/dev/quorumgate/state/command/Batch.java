@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * @param commands applied in this order, as a whole
  * @param format the {@link LogFormat} of the entry, which selects the rules; older versions must get the same results from the formats that they read
  * @param trashBytesMax room for deleted groups; empty for as much as they take now
- * @param room for the tables beside the groups
+ * @param quota for the tables beside the groups
  * @param origins the parts of the commands, in their order; empty for a trial
  */
 public record Batch(
@@ -20,7 +20,7 @@ public record Batch(
         List<Command> commands,
         int format,
         OptionalLong trashBytesMax,
-        TableRoom room,
+        TableQuota quota,
         List<Origin> origins) {
 
     /**
@@ -38,7 +38,7 @@ public record Batch(
 
     /** Creates a batch without origins. */
     public Batch(long index, long proposedAtNanos, List<Command> commands, int format, OptionalLong trashBytesMax) {
-        this(index, proposedAtNanos, commands, format, trashBytesMax, TableRoom.UNLIMITED, List.of());
+        this(index, proposedAtNanos, commands, format, trashBytesMax, TableQuota.UNLIMITED, List.of());
     }
 
     /** Creates a batch that the current rules apply to, without a limit on the trash. */

@@ -3,7 +3,7 @@ package dev.quorumgate.state.delta;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
@@ -53,7 +53,7 @@ public final class HistoryDelta {
     private final GroupsDelta groups;
     private final EntryWork work;
     private final EntryFormat format;
-    private final TableRoom room;
+    private final TableQuota quota;
     private final long timeNanos;
     private final TrashDelta trash;
 
@@ -63,7 +63,8 @@ public final class HistoryDelta {
     /** Without the changes to {@link #trash}. */
     private History history;
 
-    public HistoryDelta(Groups before, GroupsDelta groups, OptionalLong trashBytesMax, TableRoom room, long timeNanos) {
+    public HistoryDelta(
+            Groups before, GroupsDelta groups, OptionalLong trashBytesMax, TableQuota quota, long timeNanos) {
         this.before = before;
         this.history = before.history();
         this.groups = groups;
@@ -71,17 +72,17 @@ public final class HistoryDelta {
         this.timeNanos = timeNanos;
         this.format = groups.format();
         this.trash = new TrashDelta(history.trash(), groups, trashBytesMax, timeNanos, this::removed);
-        this.room = room;
+        this.quota = quota;
         forgetOldest();
     }
 
     private void forgetOldest() {
-        trash.dropOldest(room.trashBytes(), AGED_STEPS_MAX);
-        while (history.keys().hasExcess(timeNanos, room.keys()) && !work.hasUsed(2 * AGED_STEPS_MAX)) {
+        trash.dropOldest(quota.trashBytes(), AGED_STEPS_MAX);
+        while (history.keys().hasExcess(timeNanos, quota.keys()) && !work.hasUsed(2 * AGED_STEPS_MAX)) {
             work.spend(KEY_STEPS, 0);
             history = history.with(history.keys().withoutOldest());
         }
-        while (history.senders().bytes() > room.senderBytes() && !work.hasUsed(3 * AGED_STEPS_MAX)) {
+        while (history.senders().bytes() > quota.senderBytes() && !work.hasUsed(3 * AGED_STEPS_MAX)) {
             work.spend(SendersDelta.stepsToForgetOne(history.senders()), 0);
             history = history.with(withoutOne(history.senders()));
         }
@@ -91,8 +92,8 @@ public final class HistoryDelta {
         return senders.withoutOne(timeNanos, format.knowsProcesses());
     }
 
-    TableRoom room() {
-        return room;
+    TableQuota quota() {
+        return quota;
     }
 
     public TrashDelta trash() {
@@ -180,7 +181,7 @@ public final class HistoryDelta {
             history = history.with(history.gone()
                     .withRunsOf(group.toBuilder().runs(runsOf(group)).pace(pace).build()));
             for (int i = 0; i < GONE_DROPPED_MAX; i++) {
-                Group excess = history.gone().excess(room.trashBytes() / 2);
+                Group excess = history.gone().excess(quota.trashBytes() / 2);
                 if (excess == null) {
                     return;
                 }
@@ -314,7 +315,7 @@ public final class HistoryDelta {
     public void used(IdempotencyKeys.Use use) {
         work.spendExcused(2 * KEY_STEPS, 0);
         IdempotencyKeys keys = history.keys().with(use);
-        history = history.with(keys.hasExcess(timeNanos, room.keys()) ? keys.withoutOldest() : keys);
+        history = history.with(keys.hasExcess(timeNanos, quota.keys()) ? keys.withoutOldest() : keys);
     }
 
     public Senders senders() {

@@ -27,7 +27,7 @@ public final class SendersDelta {
     /** Notes start again at this size, because each export copies them. */
     private static final long NOTES_BYTES_MAX = 1 << 20;
 
-    /** After the room was made smaller, each export frees this much more than it has added. */
+    /** After the quota was made smaller, each export frees this much more than it has added. */
     private static final long EXTRA_FREED_BYTES = 16 << 10;
 
     private final HistoryDelta history;
@@ -212,8 +212,8 @@ public final class SendersDelta {
             work.spendExcused(EntryWork.Kind.SENDERS, SENDER_STEPS, 0);
             next = next.with(new Sender(exportId, share, 0, timeNanos, false, StreamValues.NONE));
         }
-        long room = Math.min(bytesMax, history.room().senderBytes());
-        while (next.bytes() > Math.max(room, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
+        long quota = Math.min(bytesMax, history.quota().senderBytes());
+        while (next.bytes() > Math.max(quota, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
             long bytes = next.bytes();
             next = history.withoutOne(next);
             work.spendExcused(EntryWork.Kind.SENDERS, stepsToForgetOne(next), bytes - next.bytes());

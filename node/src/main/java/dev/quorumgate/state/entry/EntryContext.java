@@ -23,7 +23,7 @@ public final class EntryContext {
         this.timeNanos = Math.max(view.position().timeNanos(), batch.proposedAtNanos());
         this.sequence = view.position().sequence();
         this.groups = new GroupsDelta(view, EntryFormat.of(view, batch));
-        this.history = new HistoryDelta(view, groups, batch.trashBytesMax(), batch.room(), timeNanos);
+        this.history = new HistoryDelta(view, groups, batch.trashBytesMax(), batch.quota(), timeNanos);
         this.totals = new Totals(groups, timeNanos);
         this.runs = new RunRecorder(groups, history, timeNanos);
     }

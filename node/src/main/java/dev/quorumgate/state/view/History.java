@@ -3,7 +3,7 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.runs.Ledgers;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -94,9 +94,9 @@ public final class History {
         return gone;
     }
 
-    /** Returns the room that the tables take now. */
-    public TableRoom usedRoom() {
-        return new TableRoom(trash.bytes(), senders.bytes(), keys.byId().size());
+    /** Returns the quota that the tables take now. */
+    public TableQuota usedQuota() {
+        return new TableQuota(trash.bytes(), senders.bytes(), keys.byId().size());
     }
 
     /** Returns whether there are no jobs and no deleted groups. The other parts exist only in later formats. */

@@ -12,7 +12,7 @@ import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -208,7 +208,7 @@ public final class CommandCodec {
      * The bytes that the leader appends to an entry: its time, the format whose rules apply to it, and the sizes of the tables.
      * If a protobuf field occurs twice, the last one counts.
      */
-    public static byte[] encodeStamp(long proposedAtNanos, int format, long trashBytesMax, TableRoom room) {
+    public static byte[] encodeStamp(long proposedAtNanos, int format, long trashBytesMax, TableQuota quota) {
         LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);
         if (format > LogFormat.READ_BY_ALL) {
             stamp.setFormatVersion(format);
@@ -216,11 +216,11 @@ public final class CommandCodec {
         if (format >= LogFormat.HISTORY) {
             stamp.setTrashBytesMax(trashBytesMax);
         }
-        if (format >= LogFormat.FITTING_KEYS && !room.equals(TableRoom.UNLIMITED)) {
+        if (format >= LogFormat.FITTING_KEYS && !quota.equals(TableQuota.UNLIMITED)) {
             stamp.getTableRoomBuilder()
-                    .setTrashBytes(room.trashBytes())
-                    .setSenderBytes(room.senderBytes())
-                    .setIdempotencyKeys(room.keys());
+                    .setTrashBytes(quota.trashBytes())
+                    .setSenderBytes(quota.senderBytes())
+                    .setIdempotencyKeys(quota.keys());
         }
         return stamp.build().toByteArray();
     }
@@ -243,17 +243,17 @@ public final class CommandCodec {
                 commands,
                 entry.getFormatVersion(),
                 entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
-                roomOf(entry),
+                quotaOf(entry),
                 origins(entry, id));
     }
 
-    private static TableRoom roomOf(LogEntry entry) {
+    private static TableQuota quotaOf(LogEntry entry) {
         return entry.hasTableRoom()
-                ? new TableRoom(
+                ? new TableQuota(
                         entry.getTableRoom().getTrashBytes(),
                         entry.getTableRoom().getSenderBytes(),
                         entry.getTableRoom().getIdempotencyKeys())
-                : TableRoom.UNLIMITED;
+                : TableQuota.UNLIMITED;
     }
 
     private static List<Batch.Origin> origins(LogEntry entry, Optional<Proposal.Id> id) {

@@ -9,7 +9,7 @@ import dev.quorumgate.cluster.model.RaftStatus.Role;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.TestReports;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Clock;
 import java.time.Duration;
@@ -122,7 +122,7 @@ class LeaderWatchTest {
                             isAside,
                             0,
                             Duration.ZERO,
-                            TableRoom.UNLIMITED,
+                            TableQuota.UNLIMITED,
                             disk),
                     reports.table.snapshot(members, SELF));
         }

@@ -7,7 +7,7 @@ import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class FakePeers implements ClusterPeers {
     long term = 7;
     boolean isDrained;
     int recordedFormat = LogFormat.READ_BY_ALL;
-    TableRoom room = TableRoom.UNLIMITED;
+    TableQuota quota = TableQuota.UNLIMITED;
     Duration timeAhead = Duration.ZERO;
     int formatRecordings;
 
@@ -42,7 +42,7 @@ final class FakePeers implements ClusterPeers {
                 false,
                 recordedFormat,
                 timeAhead,
-                room,
+                quota,
                 SampleReport.of("n1").build().disk());
     }
 

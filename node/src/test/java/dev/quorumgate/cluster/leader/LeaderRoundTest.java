@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.cluster.reports.ReportPoller;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Clock;
 import java.time.Duration;
@@ -138,7 +138,7 @@ class LeaderRoundTest {
         rounds(1, n2, n3.heap(SMALL_HEAP).entryBytesMax(100), n4);
         rounds(60, n2, n4);
 
-        assertThat(admission.tableRoom()).isEqualTo(roomIn(SMALL_HEAP));
+        assertThat(admission.tableQuota()).isEqualTo(quotaIn(SMALL_HEAP));
         assertThat(admission.refusesEntryBecause(100)).isEmpty();
         assertThat(admission.refusesEntryBecause(101).orElseThrow()).contains("node n3 can store 100");
     }
@@ -152,7 +152,7 @@ class LeaderRoundTest {
 
         assertThat(reports.lastProblem(NodeId.of("n3"))).isEmpty();
         assertThat(admission.refusesEntryBecause(ENTRY_BYTES)).isEmpty();
-        assertThat(admission.tableRoom()).isEqualTo(roomIn(HEAP));
+        assertThat(admission.tableQuota()).isEqualTo(quotaIn(HEAP));
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);
     }
 
@@ -164,27 +164,27 @@ class LeaderRoundTest {
     }
 
     @Test
-    void theTablesKeepTheInheritedRoomUntilAllHeapsAreKnown() {
-        peers.room = roomIn(SMALL_HEAP);
+    void theTablesKeepTheInheritedQuotaUntilAllHeapsAreKnown() {
+        peers.quota = quotaIn(SMALL_HEAP);
         rounds(1, n2, n3);
-        peers.room = new TableRoom(1, 1, 1); // a heap was tight for a moment
+        peers.quota = new TableQuota(1, 1, 1); // a heap was tight for a moment
         rounds(10, n2, n3);
-        assertThat(admission.tableRoom()).isEqualTo(roomIn(SMALL_HEAP));
+        assertThat(admission.tableQuota()).isEqualTo(quotaIn(SMALL_HEAP));
 
         rounds(2, n2, n3, n4);
-        assertThat(admission.tableRoom()).isEqualTo(roomIn(HEAP));
+        assertThat(admission.tableQuota()).isEqualTo(quotaIn(HEAP));
     }
 
     /** A new leader appends entries before its first round. */
     @Test
-    void aFollowerTracksTheRoomForItsFirstEntriesAsLeader() {
+    void aFollowerTracksTheQuotaForItsFirstEntriesAsLeader() {
         peers.leads = false;
-        peers.room = roomIn(HEAP);
+        peers.quota = quotaIn(HEAP);
         rounds(2, n2, n3);
-        peers.room = roomIn(SMALL_HEAP);
+        peers.quota = quotaIn(SMALL_HEAP);
         rounds(1, n2, n3);
 
-        assertThat(admission.tableRoom()).isEqualTo(roomIn(SMALL_HEAP));
+        assertThat(admission.tableQuota()).isEqualTo(quotaIn(SMALL_HEAP));
     }
 
     @Test
@@ -314,7 +314,7 @@ class LeaderRoundTest {
                 .heap(HEAP);
     }
 
-    private static TableRoom roomIn(long heapBytes) {
+    private static TableQuota quotaIn(long heapBytes) {
         return new HeapPlan(heapBytes).tables(TABLE_BYTES, false);
     }
 }

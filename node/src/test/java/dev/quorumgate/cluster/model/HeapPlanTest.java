@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +49,8 @@ class HeapPlanTest {
     void tablesShrinkInATightHeapButDoNotVanish() {
         HeapPlan plan = new HeapPlan(64 << 20);
 
-        assertThat(plan.tables(16 << 20, false)).isEqualTo(new TableRoom(4 << 20, 5 << 20, 16_384));
-        assertThat(plan.tables(16 << 20, true)).isEqualTo(new TableRoom(1 << 20, 5 << 18, 4096));
+        assertThat(plan.tables(16 << 20, false)).isEqualTo(new TableQuota(4 << 20, 5 << 20, 16_384));
+        assertThat(plan.tables(16 << 20, true)).isEqualTo(new TableQuota(1 << 20, 5 << 18, 4096));
     }
 
     @Test

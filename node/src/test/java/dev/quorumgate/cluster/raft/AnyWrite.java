@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.util.Optional;
 
 /** Admits all entries, unless a test overrides that. */
@@ -22,8 +22,8 @@ public class AnyWrite implements WriteAdmission {
     }
 
     @Override
-    public TableRoom tableRoom() {
-        return TableRoom.UNLIMITED;
+    public TableQuota tableQuota() {
+        return TableQuota.UNLIMITED;
     }
 
     @Override

@@ -20,7 +20,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
@@ -109,7 +109,7 @@ final class FormatsHistory {
                     List.of(TestPushes.put(TestPushes.key("f"))),
                     LogFormat.NEWEST,
                     OptionalLong.of(1 << 20),
-                    TableRoom.UNLIMITED,
+                    TableQuota.UNLIMITED,
                     List.of(new Batch.Origin(Integer.toString(i), 1, 1)))));
         }
     }
@@ -195,7 +195,7 @@ final class FormatsHistory {
                     each.commands(),
                     each.format(),
                     each.trashBytesMax(),
-                    each.room(),
+                    each.quota(),
                     each.origins());
             view = CommandExecutor.apply(view, batch).next();
             batches.add(batch);

@@ -7,7 +7,7 @@ import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +31,8 @@ class OwnAttemptTest {
 
         /** Asked while an entry is appended. */
         @Override
-        public TableRoom tableRoom() {
-            return TableRoom.UNLIMITED;
+        public TableQuota tableQuota() {
+            return TableQuota.UNLIMITED;
         }
 
         @Override

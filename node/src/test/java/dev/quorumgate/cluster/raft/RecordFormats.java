@@ -85,7 +85,7 @@ class RecordFormats {
         ByteString commands = ByteString.copyFrom(CommandCodec.encode(
                 batch.commands().stream().map(CommandCodec::encode).toList()));
         ByteString time = ByteString.copyFrom(CommandCodec.encodeStamp(
-                batch.proposedAtNanos(), batch.format(), batch.trashBytesMax().orElse(0), batch.room()));
+                batch.proposedAtNanos(), batch.format(), batch.trashBytesMax().orElse(0), batch.quota()));
         LogEntry.Builder entry = LogEntry.newBuilder().mergeFrom(commands.concat(time));
         batch.origins()
                 .forEach(origin -> entry.addOriginsBuilder()

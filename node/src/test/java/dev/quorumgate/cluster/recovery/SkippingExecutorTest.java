@@ -10,7 +10,7 @@ import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
 import java.io.IOException;
 import java.time.Instant;
@@ -40,8 +40,10 @@ class SkippingExecutorTest {
                 Groups.EMPTY,
                 List.of(
                         rules,
-                        new Batch(2, 2, commands, LogFormat.NEWEST, OptionalLong.empty(), TableRoom.UNLIMITED, origins),
-                        new Batch(3, 3, commands, LogFormat.NEWEST, OptionalLong.empty(), TableRoom.UNLIMITED, origins),
+                        new Batch(
+                                2, 2, commands, LogFormat.NEWEST, OptionalLong.empty(), TableQuota.UNLIMITED, origins),
+                        new Batch(
+                                3, 3, commands, LogFormat.NEWEST, OptionalLong.empty(), TableQuota.UNLIMITED, origins),
                         entry(4, push("later"))));
 
         Groups expected = failingWith(SkippingExecutorTest::bug)

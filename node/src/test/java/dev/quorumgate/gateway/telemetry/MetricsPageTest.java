@@ -13,7 +13,7 @@ import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
@@ -105,7 +105,7 @@ class MetricsPageTest {
     private static void showState(TestServer server) {
         server.metrics.showStore(server.log::latest);
         server.metrics.showLimits(server.log::latest, new StoreLimits(9, 99));
-        server.metrics.showRules(server.log::latest, () -> TableRoom.UNLIMITED);
+        server.metrics.showRules(server.log::latest, () -> TableQuota.UNLIMITED);
         server.metrics.showSenders(server.log::latest, () -> 1);
         HeapUse heap = new HeapUse(new HeapPlan(64 << 20), 1 << 20);
         heap.addState(server.log::latest);

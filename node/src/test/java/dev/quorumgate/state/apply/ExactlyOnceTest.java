@@ -7,7 +7,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.IdempotencyKeys;
@@ -100,7 +100,7 @@ class ExactlyOnceTest {
                         List.of(commands),
                         LogFormat.RULES,
                         OptionalLong.empty(),
-                        TableRoom.UNLIMITED,
+                        TableQuota.UNLIMITED,
                         List.of(new Batch.Origin(sender, call, commands.length))));
         view = step.next();
         return step.outcomes();

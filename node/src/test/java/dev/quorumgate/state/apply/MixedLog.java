@@ -16,7 +16,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.command.SeriesChoice;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Matching;
@@ -105,7 +105,7 @@ public final class MixedLog {
                 commands,
                 format,
                 OptionalLong.of(oneIn(10) ? 3000 : 1 << 20),
-                oneIn(40) ? new TableRoom(5000, 1500, 3) : TableRoom.UNLIMITED,
+                oneIn(40) ? new TableQuota(5000, 1500, 3) : TableQuota.UNLIMITED,
                 oneIn(20) ? List.of(new Batch.Origin("0" + random.nextInt(2), index, commands.size())) : List.of());
     }
 

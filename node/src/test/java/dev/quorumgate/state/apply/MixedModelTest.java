@@ -13,7 +13,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
@@ -67,7 +67,7 @@ class MixedModelTest {
                                     batch.commands().subList(0, last),
                                     batch.format(),
                                     batch.trashBytesMax(),
-                                    batch.room(),
+                                    batch.quota(),
                                     List.of()))
                     .next();
             Outcome outcome = applyToBoth(batch).get(last);
@@ -296,7 +296,7 @@ class MixedModelTest {
                 batch.commands(),
                 batch.format(),
                 batch.trashBytesMax(),
-                batch.index() % 40 < 3 ? new TableRoom(3000, 500, 2) : TableRoom.UNLIMITED,
+                batch.index() % 40 < 3 ? new TableQuota(3000, 500, 2) : TableQuota.UNLIMITED,
                 batch.origins());
     }
 }

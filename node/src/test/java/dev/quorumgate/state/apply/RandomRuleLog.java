@@ -4,7 +4,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
@@ -47,7 +47,7 @@ public final class RandomRuleLog {
                     List.of(command()),
                     LogFormat.RULES,
                     OptionalLong.of(1 << 20),
-                    TableRoom.UNLIMITED,
+                    TableQuota.UNLIMITED,
                     List.of(new Batch.Origin("0" + random.nextInt(3), index, 1)));
             view = CommandExecutor.apply(view, batch).next();
             batches.add(batch);

@@ -15,7 +15,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.SeriesChoice;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Timing;
 import java.time.Duration;
 import java.util.List;
@@ -50,9 +50,9 @@ class StoreScene {
     }
 
     private void exports() {
-        stage.replica.limitTables(new TableRoom(1 << 20, 2000, 100));
+        stage.replica.limitTables(new TableQuota(1 << 20, 2000, 100));
         IntStream.range(0, 30).forEach(i -> stage.export("busy", i));
-        stage.replica.limitTables(TableRoom.UNLIMITED);
+        stage.replica.limitTables(TableQuota.UNLIMITED);
         stage.export("busy", 0);
         stage.export("etl", 0);
         for (double bound : List.of(5.0, 10.0)) {

@@ -7,7 +7,7 @@ import static dev.quorumgate.state.apply.TotalsReplica.post;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Rules;
 import java.time.Duration;
 import java.util.List;
@@ -50,16 +50,16 @@ class TableScenes {
         stage.export("quiet", 0);
         stage.after(Duration.ofHours(1).plusNanos(off));
         IntStream.range(1, 4).forEach(i -> stage.export("busy", i));
-        shrinkTo(new TableRoom(0, stage.replica.view().history().senders().bytes() - 1, 0));
+        shrinkTo(new TableQuota(0, stage.replica.view().history().senders().bytes() - 1, 0));
     }
 
     @Test
-    void theRoomShrinksByMoreThanOneEntryCanForget() {
+    void theQuotaShrinksByMoreThanOneEntryCanForget() {
         stage.rule("aggregate: true");
         stage.times(3500, i -> keyed(ONE_MORE, i));
         stage.times(1400, i -> i % 2 == 0 ? post(key("job" + i), "m 1") : new Command.Delete(key("job" + (i - 1))));
         IntStream.range(0, 300).forEach(i -> stage.export("job" + i % 20, i));
-        shrinkTo(new TableRoom(2000, 2000, 10));
+        shrinkTo(new TableQuota(2000, 2000, 10));
         stage.export("job0", 0);
         stage.run(keyed(ONE_MORE, 0));
     }
@@ -78,8 +78,8 @@ class TableScenes {
         stage.run(change, change);
     }
 
-    private void shrinkTo(TableRoom room) {
-        stage.replica.limitTables(room);
+    private void shrinkTo(TableQuota quota) {
+        stage.replica.limitTables(quota);
         stage.replica.workOffBacklog();
     }
 }

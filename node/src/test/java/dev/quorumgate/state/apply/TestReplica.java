@@ -9,7 +9,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
 import java.lang.management.ManagementFactory;
@@ -44,7 +44,7 @@ public final class TestReplica {
     private Groups view = Groups.EMPTY;
     private long timeNanos = START_NANOS;
     private long trashBytesMax = Long.MAX_VALUE;
-    private TableRoom room = TableRoom.UNLIMITED;
+    private TableQuota quota = TableQuota.UNLIMITED;
     private int format = LogFormat.NEWEST;
     private long stepsMax = STEPS_MAX;
     private long steps;
@@ -91,8 +91,8 @@ public final class TestReplica {
         trashBytesMax = bytes;
     }
 
-    void limitTables(TableRoom next) {
-        room = next;
+    void limitTables(TableQuota next) {
+        quota = next;
     }
 
     /** Sets something that happens between the steps of a command. */
@@ -140,7 +140,7 @@ public final class TestReplica {
 
     /** Does what the leader does when no node resumes a command. */
     public void workOffBacklog() {
-        BacklogWatch watch = new BacklogWatch(this::view, this::append, () -> true, () -> room);
+        BacklogWatch watch = new BacklogWatch(this::view, this::append, () -> true, () -> quota);
         watch.run();
         watch.run();
     }
@@ -153,7 +153,7 @@ public final class TestReplica {
                 commands,
                 format,
                 OptionalLong.of(trashBytesMax),
-                room,
+                quota,
                 List.of());
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = LogTap.apply(this, view, batch);

@@ -69,7 +69,7 @@ class CommandCodecTest {
                     batch.proposedAtNanos(),
                     batch.format(),
                     batch.trashBytesMax().orElse(0),
-                    batch.room()));
+                    batch.quota()));
 
             assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray())))
                     .isEqualTo(batch);

@@ -16,7 +16,7 @@ import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.folder.DataLayout;
@@ -84,7 +84,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     private volatile AppliedState state = AppliedState.EMPTY;
     private volatile Runnable afterEntry = () -> {};
 
-    private volatile TableRoom tableRoom = TableRoom.UNLIMITED;
+    private volatile TableQuota tableQuota = TableQuota.UNLIMITED;
     private volatile boolean closing;
     private volatile Optional<VoteFile> vote = Optional.empty();
 
@@ -132,7 +132,7 @@ public final class GroupStateMachine extends BaseStateMachine {
                 nanos,
                 CommandCodec.formatToStamp(entry.newInput(), commonFormat.get()),
                 admission.trashBytesMax(),
-                admission.tableRoom());
+                admission.tableQuota());
         return context.setLogData(entry.concat(UnsafeByteOperations.unsafeWrap(stamp)))
                 .build();
     }
@@ -146,7 +146,7 @@ public final class GroupStateMachine extends BaseStateMachine {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
             Batch batch = RatisEntries.decode(entry);
             commonFormat.applied(batch.format());
-            tableRoom = batch.room();
+            tableQuota = batch.quota();
             Transition step = CommandExecutor.apply(view(), batch);
             // First, so that requests that wait for the index find it.
             state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + unpackedBytes(data));
@@ -189,9 +189,9 @@ public final class GroupStateMachine extends BaseStateMachine {
         return state.view();
     }
 
-    /** The room for the tables in the latest entry. */
-    public TableRoom tableRoom() {
-        return tableRoom;
+    /** The quota for the tables in the latest entry. */
+    public TableQuota tableQuota() {
+        return tableQuota;
     }
 
     /** The view at the last mark. */

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.base;
 
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import java.util.Optional;
 
 /** What the members can store, which a leader must know before it appends an entry. Thread-safe. */
@@ -17,8 +17,8 @@ public interface WriteAdmission {
     /** The room for deleted groups. */
     long trashBytesMax();
 
-    /** The room for the replicated tables, which fits the member with the least memory. */
-    TableRoom tableRoom();
+    /** The quota for the replicated tables, which fits the member with the least memory. */
+    TableQuota tableQuota();
 
     /** The size to which the member with the least memory can unpack an entry. */
     long unpackedBytesMax();

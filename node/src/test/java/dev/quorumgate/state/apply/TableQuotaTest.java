@@ -6,7 +6,7 @@ import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.codec.CommandCodec;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import java.io.IOException;
@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the replicated tables stay within the room that the leader states, and shrink to it in entries of bounded work. */
+/** Goal: the replicated tables stay within the quota that the leader states, and shrink to it in entries of bounded work. */
 @Tag("slow")
-class TableRoomTest {
+class TableQuotaTest {
     private static final int ROWS = 3000;
-    private static final TableRoom SMALL = new TableRoom(10_000, 20_000, 100);
+    private static final TableQuota SMALL = new TableQuota(10_000, 20_000, 100);
 
     private final ExportReplica exports = new ExportReplica(16 << 20);
     private final TestReplica replica = exports.replica;
@@ -36,7 +36,7 @@ class TableRoomTest {
         replica.limitTables(SMALL);
         replica.workOffBacklog();
 
-        assertFillsTheRoom();
+        assertFillsTheQuota();
         replica.store(List.of(keyedPush(ROWS - 1)));
         export(ROWS - 1);
         assertThat(exports.total("sums", "c").getCounter().getValue()).isEqualTo(ROWS);
@@ -44,40 +44,40 @@ class TableRoomTest {
     }
 
     @Test
-    void tablesDoNotGrowBeyondTheRoom() {
+    void tablesDoNotGrowBeyondTheQuota() {
         replica.limitTables(SMALL);
         replica.limitTrash(SMALL.trashBytes());
 
         fillTables();
 
-        assertFillsTheRoom();
+        assertFillsTheQuota();
     }
 
     @Test
-    void theRoomIsOnlyInEntriesThatAllMembersApplyItTo() throws IOException {
-        assertThat(roomAfterStamp(LogFormat.FITTING_KEYS)).isEqualTo(SMALL);
-        assertThat(roomAfterStamp(LogFormat.BOUNDED_WORK)).isEqualTo(TableRoom.UNLIMITED);
+    void theQuotaIsOnlyInEntriesThatAllMembersApplyItTo() throws IOException {
+        assertThat(quotaAfterStamp(LogFormat.FITTING_KEYS)).isEqualTo(SMALL);
+        assertThat(quotaAfterStamp(LogFormat.BOUNDED_WORK)).isEqualTo(TableQuota.UNLIMITED);
     }
 
-    private static TableRoom roomAfterStamp(int format) throws IOException {
+    private static TableQuota quotaAfterStamp(int format) throws IOException {
         return CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encodeStamp(1, format, 0, SMALL)))
-                .room();
+                .quota();
     }
 
-    private void assertFillsTheRoom() {
+    private void assertFillsTheQuota() {
         assertThat(used().keys()).isEqualTo(SMALL.keys());
         assertThat(used().senderBytes()).isBetween(SMALL.senderBytes() / 2, SMALL.senderBytes());
         assertThat(used().trashBytes()).isBetween(SMALL.trashBytes() / 2, SMALL.trashBytes());
     }
 
-    private TableRoom used() {
-        return replica.view().history().usedRoom();
+    private TableQuota used() {
+        return replica.view().history().usedQuota();
     }
 
     private void fillTables() {
         replica.run(TestRules.set("rules: [{match: '{job=\"sums\"}', aggregate: true}]"));
         replica.store(
-                IntStream.range(0, ROWS).mapToObj(TableRoomTest::keyedPush).toList());
+                IntStream.range(0, ROWS).mapToObj(TableQuotaTest::keyedPush).toList());
         for (int i = 0; i < ROWS; i++) {
             export(i);
             replica.store(List.of(
