@@ -153,7 +153,7 @@ public final class NodeApi {
         config.routes.before(PushQueueHandler::refuseDeletionWithoutTurn);
         config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf, cors));
         config.routes.afterMatched(ctx -> Counted.count(ctx, node.metrics()));
-        config.routes.after(PushQueueHandler::leave);
+        config.routes.after(PushQueueHandler::closeTicket);
         config.routes.after(limits.bodies()::discardIfRefused);
     }
 

@@ -6,8 +6,8 @@ import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.BodyMemory;
-import dev.quorumgate.http.server.PushQueue;
 import dev.quorumgate.http.server.ServerLimits;
+import dev.quorumgate.http.server.Ticket;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
@@ -28,7 +28,7 @@ final class ArrivingMessage extends ServerStreamTracer {
     /** Longer than the timeout of any SDK. The time in the queue does not count. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** A call that has sent only its headers keeps a place in the queue, unless another request needs it. */
+    /** A call that has sent only its headers keeps a slot in the queue, unless another request needs it. */
     private static final Duration PREFIX_TIMEOUT = Duration.ofSeconds(10);
 
     /** A message begins with a flag for compression, and its length. */
@@ -40,7 +40,7 @@ final class ArrivingMessage extends ServerStreamTracer {
     private final CompletableFuture<Void> announced = new CompletableFuture<>();
     private final CompletableFuture<ByteBuilder> bytes = new CompletableFuture<>();
     private final BodyMemory.Reservation memory;
-    private final PushQueue.Place place;
+    private final Ticket ticket;
     private final BodyLimit limit;
     private final Executor executor;
     private volatile long length;
@@ -50,13 +50,13 @@ final class ArrivingMessage extends ServerStreamTracer {
 
     ArrivingMessage(ServerLimits limits, Executor executor) {
         this.memory = limits.bodies().memory().newReservation();
-        this.place = limits.pushes().place(memory, executor);
+        this.ticket = limits.pushes().newTicket(memory, executor);
         this.limit = limits.bodies().limit();
         this.executor = executor;
     }
 
-    PushQueue.Place place() {
-        return place;
+    Ticket ticket() {
+        return ticket;
     }
 
     @Override
@@ -99,12 +99,12 @@ final class ArrivingMessage extends ServerStreamTracer {
 
     /** The future completes when the message has its memory, or with false if the call can only be refused. */
     CompletableFuture<Boolean> makeRoom() {
-        place.offerUntil(announced);
+        ticket.offerUntil(announced);
         return announced
                 .orTimeout(PREFIX_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .thenCompose(known -> {
-                    place.announce(length, isCompressed);
-                    place.buffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
+                    ticket.announce(length, isCompressed);
+                    ticket.buffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
                     return isComplete() ? announced : memory.growTo(length, length);
                 })
                 .handle((room, failure) -> {
@@ -118,22 +118,22 @@ final class ArrivingMessage extends ServerStreamTracer {
     /** @param request asks gRPC for the message */
     RawBody body(Runnable request) {
         return new RawBody(isCompressed ? "gzip" : "", () -> {
-            place.requireTurn();
+            ticket.requireTurn();
             if (!bytes.isDone()) {
-                stepAsideUnlessComplete();
+                yieldTurnUnlessComplete();
                 request.run();
             }
             return bytes.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .exceptionallyAsync(ArrivingMessage::refuse, executor)
-                    .thenCompose(all -> place.comeBack(all.length()).thenApply(turn -> all));
+                    .thenCompose(all -> ticket.resume(all.length()).thenApply(turn -> all));
         });
     }
 
-    private synchronized void stepAsideUnlessComplete() {
+    private synchronized void yieldTurnUnlessComplete() {
         if (!isComplete()) {
             isAwaited = true;
             awaitRest();
-            place.stepAside();
+            ticket.yieldTurn();
         }
     }
 

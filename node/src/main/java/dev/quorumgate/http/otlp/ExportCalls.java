@@ -8,7 +8,7 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.auth.Admission;
-import dev.quorumgate.http.server.PushQueue;
+import dev.quorumgate.http.server.Ticket;
 import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.grpc.Grpc;
@@ -64,20 +64,20 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         ArrivingMessage message = ArrivingMessage.CURRENT.get();
         InetSocketAddress source = source(call, headers);
         String idempotencyKey = Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), "");
-        PushQueue.Place place = message.place();
+        Ticket ticket = message.ticket();
         CompletableFuture<Admission.Decision> decided = admission.decide(
                 headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> certificate(call));
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<ExportMetricsServiceResponse> response = turn.thenCompose(begun -> decided)
                 .thenCompose(decision -> receiver.export(
-                        client(decision, source, idempotencyKey, call, place),
+                        client(decision, source, idempotencyKey, call, ticket),
                         OtlpEncoding.PROTOBUF,
                         message.body(() -> call.request(1))));
         Futures.whenDone(response, (known, failure) -> {
-            place.leave();
+            ticket.close();
             answer(call, known, failure);
         });
-        place.enter(
+        ticket.enqueue(
                 decided.thenApply(decision -> decision.denial().isEmpty()),
                 message::makeRoom,
                 () -> turn.complete(null));
@@ -99,7 +99,7 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
             InetSocketAddress source,
             String idempotencyKey,
             ServerCall<?, ?> call,
-            PushQueue.Place place) {
+            Ticket ticket) {
         decision.denial().ifPresent(denial -> {
             Status status = denial == Admission.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
             throw status.withDescription(denial.text()).asRuntimeException();
@@ -110,7 +110,7 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
                 Actor.of(decision.userNames(), source.getAddress().getHostAddress() + ":" + source.getPort()),
                 RequestLine.ofGrpc(call.getMethodDescriptor().getFullMethodName()),
                 Client.hashOfKey(idempotencyKey),
-                place::waited,
+                ticket::waited,
                 call::isCancelled,
                 executor);
     }

@@ -1,10 +1,9 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
-import java.time.Duration;
+import dev.quorumgate.http.server.Ticket.State;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -14,14 +13,15 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
- * Lets requests that write wait for their turn, in the order of their arrival. A waiting request has no thread, and only its headers have been
- * parsed. Other requests, such as health checks and scrapes, do not wait here.
+ * Admission control for requests that write. Each holds a {@link Ticket}, and waits in the order of arrival for its turn: the permission to use
+ * the memory that parsing and storing take. A waiting request has no thread, and only its headers have been parsed, so a burst costs latency but
+ * little heap. Other requests, such as health checks and scrapes, do not wait here.
  *
- * <p>Jetty's QoSHandler counts requests, not their memory, and clients with slow bodies or wrong passwords would take all its places.
- * Thread-safe.
+ * <p>Jetty's QoSHandler counts requests, not their memory, and clients with slow bodies or wrong passwords would take all its slots.
+ *
+ * <p>Thread-safe. The lock of the queue also guards its tickets. Handlers run, and futures complete, without it.
  */
 public final class PushQueue {
     /** With more, a log entry would only take longer. */
@@ -38,15 +38,12 @@ public final class PushQueue {
     /** It takes so many large requests to keep small ones waiting. The limits on parsers and commands bound their real size. */
     private static final int LARGE_AT_ONCE = 4;
 
-    /** A larger body counts once it has arrived. Otherwise a client could keep others waiting by announcing one. */
-    private static final long ANNOUNCED_MAX = 64 << 10;
-
     private final long bytesMax;
     private final int waitingMax;
-    private final Queue<Place> ready = new PriorityQueue<>(Comparator.comparingLong(place -> place.number));
+    private final Queue<Ticket> ready = new PriorityQueue<>(Comparator.comparingLong(Ticket::arrival));
 
     /** What waiting requests still expect from their clients, with the oldest first. */
-    private final Map<Place, CompletableFuture<?>> silent = new LinkedHashMap<>();
+    private final Map<Ticket, CompletableFuture<?>> silent = new LinkedHashMap<>();
 
     private long arrivals;
     private int waiting;
@@ -66,212 +63,73 @@ public final class PushQueue {
         this.waitingMax = waitingMax;
     }
 
-    /** Creates the place of a request, which frees the memory of its body at the end. */
-    public Place place(BodyMemory.Reservation body, Executor executor) {
-        return new Place(body, executor);
+    /** Creates the ticket of a request. The ticket closes {@code body}, and runs the request on {@code executor}. */
+    public Ticket newTicket(BodyMemory.Reservation body, Executor executor) {
+        return new Ticket(this, body, executor);
     }
 
-    /** The place of one request. */
-    public final class Place {
-        private final Executor executor;
-        private final BodyMemory.Reservation body;
-        private boolean isCompressed;
-        private long buffered;
-        private long number;
-        private long readyNanos;
-        private Duration waited = Duration.ZERO;
-        private Runnable handle = () -> {};
-        private long bytes;
-        private boolean isRefused;
-        private boolean isCounted;
-        private boolean isOver;
+    /** Returns the estimated memory of a request during its turn. */
+    long bytesFor(long bodyBytes, boolean isCompressed) {
+        long estimate = BYTES_PER_BODY_BYTE * bodyBytes * (isCompressed ? USUAL_COMPRESSION : 1);
+        return REQUEST_BYTES + Math.min(estimate, bytesMax / LARGE_AT_ONCE);
+    }
 
-        private Place(BodyMemory.Reservation body, Executor executor) {
-            this.body = body;
-            this.executor = executor;
-        }
-
-        BodyMemory.Reservation body() {
-            return body;
-        }
-
-        /**
-         * Describes the body, before the turn.
-         *
-         * @param announcedBytes its length; negative if that is unknown
-         */
-        public void announce(long announcedBytes, boolean isCompressed) {
-            this.isCompressed = isCompressed;
-            this.bytes = bytesFor(announcedBytes > ANNOUNCED_MAX ? 0 : Math.max(0, announcedBytes));
-        }
-
-        /**
-         * Counts bytes that the client may send before its turn, as with HTTP/2. They use the memory of empty places in the queue.
-         *
-         * @throws RequestException if there are too few of these
-         */
-        public void buffer(long earlyBytes) {
-            if (earlyBytes > ServerLimits.Connections.PLAIN_BYTES
-                    && !displaceSilentUntil(() -> tryToBuffer(earlyBytes))) {
-                isRefused = true;
-                throw full(waiting() - 1);
-            }
-        }
-
-        private boolean tryToBuffer(long earlyBytes) {
-            boolean fits = waiting + (bufferedBytes + earlyBytes) / ServerLimits.Connections.PLAIN_BYTES <= waitingMax;
-            if (fits) {
-                buffered = earlyBytes;
-                bufferedBytes += buffered;
-            }
-            return fits;
-        }
-
-        private boolean tryToEnter() {
-            isRefused = waiting >= waitingMax;
-            waiting += isRefused ? 0 : 1;
-            number = arrivals++;
-            return !isRefused;
-        }
-
-        /** Offers this place to others until the client is heard. If one needs it, the future fails with {@link RequestException}. */
-        public void offerUntil(CompletableFuture<?> heard) {
-            synchronized (PushQueue.this) {
-                silent.put(this, heard);
-            }
-            Futures.whenDone(heard, (done, failure) -> {
-                synchronized (PushQueue.this) {
-                    silent.remove(this, heard);
-                }
-            });
-        }
-
-        private long bytesFor(long bodyBytes) {
-            long estimate = BYTES_PER_BODY_BYTE * bodyBytes * (isCompressed ? USUAL_COMPRESSION : 1);
-            return REQUEST_BYTES + Math.min(estimate, bytesMax / LARGE_AT_ONCE);
-        }
-
-        /**
-         * Handles the request when it is its turn. A request that will only be refused is handled at once.
-         *
-         * @param isAdmitted completes when its password has been checked
-         * @param makeRoom called after that. Its result completes when the body may be read, or with false if it will not be
-         */
-        public void enter(
-                CompletableFuture<Boolean> isAdmitted, Supplier<CompletableFuture<Boolean>> makeRoom, Runnable handle) {
-            if (!displaceSilentUntil(this::tryToEnter)) {
-                handle.run();
-                return;
-            }
-            CompletableFuture<Boolean> needsTurn =
-                    isAdmitted.thenCompose(admitted -> admitted ? makeRoom.get() : isAdmitted);
-            Futures.whenDone(needsTurn, (needed, failure) -> {
-                if (Boolean.TRUE.equals(needed)) {
-                    line(handle);
-                } else {
-                    skip(handle);
-                }
-            });
-        }
-
-        private void line(Runnable action) {
-            synchronized (PushQueue.this) {
-                handle = action;
-                readyNanos = System.nanoTime();
-                ready.add(this);
-            }
-            startNext();
-        }
-
-        private void skip(Runnable action) {
-            synchronized (PushQueue.this) {
-                stopWaiting();
-            }
-            executor.execute(action);
-        }
-
-        private void stopWaiting() {
+    /** Changes the state and the estimated memory of a ticket. Nothing else counts tickets, so the counters always agree with their states. */
+    synchronized void move(Ticket ticket, State state, long bytes) {
+        if (ticket.state().isWaiting()) {
             waiting--;
-            bufferedBytes -= buffered;
-            buffered = 0;
+        } else if (ticket.state() == State.RUNNING) {
+            underWay--;
+            usedBytes -= ticket.bytes();
         }
+        ticket.set(state, bytes);
+        if (state.isWaiting()) {
+            waiting++;
+        } else if (state == State.RUNNING) {
+            underWay++;
+            usedBytes += bytes;
+        }
+        if (state == State.QUEUED) {
+            ready.add(ticket);
+        } else if (!state.isWaiting()) {
+            bufferedBytes -= ticket.releaseBuffer();
+        }
+    }
 
-        private void start() {
-            synchronized (PushQueue.this) {
-                isStarting = false;
-                waited = waited.plusNanos(System.nanoTime() - readyNanos);
-            }
-            startNext();
-            handle.run();
-        }
+    synchronized long nextArrival() {
+        return arrivals++;
+    }
 
-        public Client.Waited waited() {
-            return new Client.Waited(waited, Duration.ofNanos(body.pausedNanos()));
-        }
+    synchronized boolean isFull() {
+        return waiting >= waitingMax;
+    }
 
-        /** Fails with {@link RequestException} if the queue was full. */
-        public void requireTurn() {
-            if (isRefused) {
-                throw full(waitingMax);
-            }
-        }
+    int waitingMax() {
+        return waitingMax;
+    }
 
-        /** Lets others go on while the request waits for its client. */
-        public void stepAside() {
-            synchronized (PushQueue.this) {
-                count(false);
-            }
-            startNext();
+    /** Charges early bytes to the empty slots of the queue, and returns whether there were enough. */
+    synchronized boolean tryToBuffer(long earlyBytes) {
+        boolean fits = waiting + (bufferedBytes + earlyBytes) / ServerLimits.Connections.PLAIN_BYTES <= waitingMax;
+        if (fits) {
+            bufferedBytes += earlyBytes;
         }
+        return fits;
+    }
 
-        /**
-         * Counts the request with the body that it really has. If it has stepped aside, it waits for another turn, ahead of later requests. It
-         * keeps the memory of its body until then, so bodies are read no faster than they are stored.
-         */
-        public CompletableFuture<Void> comeBack(int bodyBytes) {
-            boolean goesOn;
-            synchronized (PushQueue.this) {
-                // A short body cannot be paused, so its memory must be free for the next one.
-                goesOn = isCounted || bodyBytes <= RequestBodies.BRIEF_MAX;
-                count(false);
-                bytes = bytesFor(bodyBytes);
-                count(goesOn && !isOver);
-                waiting += goesOn ? 0 : 1;
-            }
-            CompletableFuture<Void> turn = new CompletableFuture<>();
-            Runnable goOn = () -> {
-                body.close();
-                turn.complete(null);
-            };
-            if (goesOn) {
-                goOn.run();
-            } else {
-                line(goOn);
-            }
-            return turn;
+    void markSilentUntil(Ticket ticket, CompletableFuture<?> heard) {
+        synchronized (this) {
+            silent.put(ticket, heard);
         }
-
-        /** Frees the place for good. It may be called more than once. */
-        public void leave() {
-            synchronized (PushQueue.this) {
-                isOver = true;
-                count(false);
+        Futures.whenDone(heard, (done, failure) -> {
+            synchronized (this) {
+                silent.remove(ticket, heard);
             }
-            body.close();
-            startNext();
-        }
-
-        private void count(boolean counts) {
-            if (counts != isCounted) {
-                isCounted = counts;
-                underWay += counts ? 1 : -1;
-                usedBytes += counts ? bytes : -bytes;
-            }
-        }
+        });
     }
 
     /** Refuses silent requests until an attempt succeeds, and returns whether one did. Attempts hold the lock, and refusals do not. */
-    private boolean displaceSilentUntil(BooleanSupplier attempt) {
+    boolean displaceSilentUntil(BooleanSupplier attempt) {
         while (true) {
             CompletableFuture<?> oldest;
             synchronized (this) {
@@ -287,28 +145,48 @@ public final class PushQueue {
         }
     }
 
-    private static RequestException full(int others) {
+    static RequestException full(int others) {
         return new RequestException(
                 Reason.UNAVAILABLE,
                 others + " other pushes are waiting on this node; nothing was stored, try again soon");
     }
 
-    private void startNext() {
-        Place next;
+    /** Gives the oldest queued ticket its turn, if it fits. The caller must not hold the lock. */
+    void startNext() {
+        Ticket next;
         synchronized (this) {
             next = ready.peek();
             if (next == null
                     || isStarting
                     || underWay >= UNDER_WAY_MAX
-                    || (underWay > 0 && usedBytes + next.bytes > bytesMax)) {
+                    || (underWay > 0 && usedBytes + next.bytes() > bytesMax)) {
                 return;
             }
             ready.remove();
-            next.stopWaiting();
             isStarting = true;
-            next.count(!next.isOver);
+            move(next, next.stateInTurn(), next.bytes());
         }
-        next.executor.execute(next::start);
+        next.executor().execute(() -> start(next));
+    }
+
+    private void start(Ticket ticket) {
+        Runnable action;
+        synchronized (this) {
+            isStarting = false;
+            action = ticket.endWait();
+        }
+        startNext();
+        action.run();
+    }
+
+    /** Returns whether nothing is counted, as it must be when all requests have ended. */
+    synchronized boolean isIdle() {
+        return waiting == 0
+                && underWay == 0
+                && usedBytes == 0
+                && bufferedBytes == 0
+                && ready.isEmpty()
+                && silent.isEmpty();
     }
 
     /** Returns the number of requests that wait for their turn. */

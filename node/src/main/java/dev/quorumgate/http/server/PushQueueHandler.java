@@ -15,7 +15,7 @@ import org.eclipse.jetty.util.Callback;
 
 /** Passes a request that writes to Javalin when the {@link PushQueue} says so, and any other at once. It gets a {@link NormalizedRequest}. */
 public final class PushQueueHandler extends Handler.Wrapper {
-    private static final String PLACE = PushQueue.Place.class.getName();
+    private static final String TICKET = Ticket.class.getName();
 
     private final PushQueue queue;
     private final RequestBodies bodies;
@@ -33,25 +33,25 @@ public final class PushQueueHandler extends Handler.Wrapper {
         if (!writes(request)) {
             return super.handle(request, response, callback);
         }
-        PushQueue.Place place = queue.place(
+        Ticket ticket = queue.newTicket(
                 bodies.memory().newReservation(),
                 request.getConnectionMetaData().getConnector().getExecutor());
-        place.announce(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
+        ticket.announce(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
         // A request that waits is not idle. Jetty would fail it, and after half a second if the node is stopping.
         request.addIdleTimeoutListener(timeout -> false);
-        request.setAttribute(PLACE, place);
-        place.enter(
+        request.setAttribute(TICKET, ticket);
+        ticket.enqueue(
                 admission.apply(request),
-                () -> makeRoom(request, place),
-                () -> handleNow(request, response, Callback.from(place::leave, callback)));
+                () -> makeRoom(request, ticket),
+                () -> handleNow(request, response, Callback.from(ticket::close, callback)));
         return true;
     }
 
     /** With HTTP/2, the start of a paused body is on the heap, and not in the socket. */
-    private CompletableFuture<Boolean> makeRoom(Request request, PushQueue.Place place) {
-        CompletableFuture<Boolean> room = bodies.makeRoom(request, place).thenApply(granted -> true);
+    private CompletableFuture<Boolean> makeRoom(Request request, Ticket ticket) {
+        CompletableFuture<Boolean> room = bodies.makeRoom(request, ticket).thenApply(granted -> true);
         if (!room.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
-            place.buffer(ServerLimits.STREAM_WINDOW_BYTES);
+            ticket.buffer(ServerLimits.STREAM_WINDOW_BYTES);
         }
         return room;
     }
@@ -78,17 +78,17 @@ public final class PushQueueHandler extends Handler.Wrapper {
     /** Refuses a deletion that found the queue full. A push is refused when its body is read, so that it counts as a refused push. */
     public static void refuseDeletionWithoutTurn(Context ctx) {
         if (ctx.method().equals(HandlerType.DELETE)) {
-            placeOf(Requests.sent(ctx)).ifPresent(PushQueue.Place::requireTurn);
+            ticketOf(Requests.sent(ctx)).ifPresent(Ticket::requireTurn);
         }
     }
 
-    /** Frees the place of a request before its response is sent, because the client may be slow to read that. */
-    public static void leave(Context ctx) {
-        placeOf(Requests.sent(ctx)).ifPresent(PushQueue.Place::leave);
+    /** Closes the ticket of a request before its response is sent, because the client may be slow to read that. */
+    public static void closeTicket(Context ctx) {
+        ticketOf(Requests.sent(ctx)).ifPresent(Ticket::close);
     }
 
-    /** Returns the place of a request; empty for one that only reads. */
-    static Optional<PushQueue.Place> placeOf(Request request) {
-        return Optional.ofNullable((PushQueue.Place) request.getAttribute(PLACE));
+    /** Returns the ticket of a request; empty for one that only reads. */
+    static Optional<Ticket> ticketOf(Request request) {
+        return Optional.ofNullable((Ticket) request.getAttribute(TICKET));
     }
 }

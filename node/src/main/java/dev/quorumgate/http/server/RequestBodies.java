@@ -91,11 +91,11 @@ public final class RequestBodies {
     }
 
     /** Waits for the first memory of a body. That happens before its turn, because a request takes far less memory outside of Javalin. */
-    CompletableFuture<Void> makeRoom(Request request, PushQueue.Place place) {
+    CompletableFuture<Void> makeRoom(Request request, Ticket ticket) {
         long announced = announced(request);
         return isBrief(announced) || announced > limit.bytes()
                 ? NOW
-                : place.body().growTo(firstCapacity(announced), announced);
+                : ticket.body().growTo(firstCapacity(announced), announced);
     }
 
     private static long announced(Request request) {
@@ -115,21 +115,21 @@ public final class RequestBodies {
     }
 
     private CompletableFuture<ByteBuilder> read(Request request) {
-        Optional<PushQueue.Place> place = PushQueueHandler.placeOf(request);
+        Optional<Ticket> ticket = PushQueueHandler.ticketOf(request);
         long announced = announced(request);
         try {
-            place.ifPresent(PushQueue.Place::requireTurn);
+            ticket.ifPresent(Ticket::requireTurn);
         } catch (RequestException full) {
             return CompletableFuture.failedFuture(full);
         }
         if (announced > limit.bytes()) {
             return CompletableFuture.failedFuture(limit.refusal());
         }
-        Kept body = new Kept(request, announced, place);
+        Kept body = new Kept(request, announced, ticket);
         body.run();
         return body.arrived
                 .thenCompose(done ->
-                        place.map(own -> own.comeBack(body.bytes.length())).orElse(NOW))
+                        ticket.map(own -> own.resume(body.bytes.length())).orElse(NOW))
                 .whenComplete((turn, failure) -> body.reservation.close())
                 .thenApply(turn -> body.bytes);
     }
@@ -317,16 +317,16 @@ public final class RequestBodies {
 
     private final class Kept extends Arriving {
         private final long announced;
-        private final Optional<PushQueue.Place> place;
+        private final Optional<Ticket> ticket;
         private final BodyMemory.Reservation reservation;
         private final long pausedBeforeNanos;
         private ByteBuilder bytes;
 
-        Kept(Request request, long announced, Optional<PushQueue.Place> place) {
+        Kept(Request request, long announced, Optional<Ticket> ticket) {
             super(request);
             this.announced = announced;
-            this.place = place;
-            this.reservation = place.map(PushQueue.Place::body).orElseGet(memory::newReservation);
+            this.ticket = ticket;
+            this.reservation = ticket.map(Ticket::body).orElseGet(memory::newReservation);
             this.pausedBeforeNanos = reservation.pausedNanos();
             this.bytes = new ByteBuilder(firstCapacity(announced));
         }
@@ -359,7 +359,7 @@ public final class RequestBodies {
 
         @Override
         void beginToWait() {
-            place.ifPresent(PushQueue.Place::stepAside);
+            ticket.ifPresent(Ticket::yieldTurn);
         }
 
         @Override

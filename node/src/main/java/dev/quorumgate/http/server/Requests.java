@@ -89,14 +89,14 @@ public final class Requests {
     /** The client of a write. Its request continues on the threads that read requests, which are usually awake already. */
     public static Client client(Context ctx) {
         Request request = sent(ctx);
-        Optional<PushQueue.Place> place = PushQueueHandler.placeOf(request);
+        Optional<Ticket> ticket = PushQueueHandler.ticketOf(request);
         return new Client(
                 false,
                 userNames(ctx),
                 Actor.of(userNames(ctx), source(ctx)),
                 new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
                 Client.hashOfKey(header(ctx, "Idempotency-Key")),
-                () -> place.map(PushQueue.Place::waited).orElse(Client.Waited.NONE),
+                () -> ticket.map(Ticket::waited).orElse(Client.Waited.NONE),
                 PeekingEndPoint.hasClientGone(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }
