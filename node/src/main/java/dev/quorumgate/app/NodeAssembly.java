@@ -27,6 +27,7 @@ import dev.quorumgate.app.wiring.MissingUsers;
 import dev.quorumgate.app.wiring.NodeAdmin;
 import dev.quorumgate.app.wiring.NodeAlarms;
 import dev.quorumgate.app.wiring.NodeBackups;
+import dev.quorumgate.app.wiring.NodeCondition;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.app.wiring.ScheduledBackups;
@@ -109,7 +110,7 @@ final class NodeAssembly implements Closeable {
     private final NodeConfig config;
     private final Supervisor supervisor;
     private final ShutdownHook termination;
-    private final NodeAlarms alarms;
+    private final NodeCondition condition;
     private final PushSettings pushSettings;
     private final HeapPlan heap = HeapPlan.ofThisProcess();
     private final MemoryBudget parsing = MemoryBudget.forParsing(heap);
@@ -131,7 +132,7 @@ final class NodeAssembly implements Closeable {
         this.config = config;
         this.supervisor = supervisor;
         this.termination = termination;
-        this.alarms = new NodeAlarms(config, Clock.systemUTC(), termination);
+        this.condition = new NodeCondition(config, heap, Clock.systemUTC());
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
     }
 
@@ -181,9 +182,10 @@ final class NodeAssembly implements Closeable {
         RaftNode node = parts.opened("replication", raftNode(bootstrap, client, tls.map(NodeTls::members)));
         supervisor.announceBy(new ExitNotice(node, client)::send);
         supervisor.closeAtEnd(node::closeStore);
-        parts.opened("alarms", alarms).watch(bootstrap.self().id(), node, client, supervisor.readiness(), supervisor);
-        alarms.watchHealth(node, () -> tls.map(NodeTls::endForMembers));
-        alarms.watchFiles(() -> tls.flatMap(NodeTls::problem).or(webConfig::problem));
+        NodeAlarms.WatchedFiles files = new NodeAlarms.WatchedFiles(
+                () -> tls.flatMap(NodeTls::problem).or(webConfig::problem), () -> tls.map(NodeTls::endForMembers));
+        Closer watches = parts.opened("alarms", new Closer());
+        NodeAlarms alarms = new NodeAlarms(config, condition, node, client, files, supervisor, termination, watches);
         TakeoverGate gate = new TakeoverGate(this::unreadyBecause);
         GroupsReader ownReader = new OwnClusterReader(node, node.foreignMembership());
         GroupsReader reader = takeover.isEmpty()
@@ -197,7 +199,7 @@ final class NodeAssembly implements Closeable {
                 .askAlso(() -> node.foreignMembership()
                         .refusal()
                         .or(() -> node.participation().asideBecause()));
-        NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
+        NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client, alarms));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
         NodeBackups backups =
                 new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
@@ -210,8 +212,8 @@ final class NodeAssembly implements Closeable {
                         lastBackup,
                         Instant::now,
                         System::nanoTime));
-        HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule, alarms.heapUse());
-        NodeMetrics metrics = metrics(identity, node, lastBackup);
+        HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule, condition.heapUse());
+        NodeMetrics metrics = metrics(identity, node, alarms, lastBackup);
         metrics.showScheduledBackups(() -> schedule.map(ScheduledBackups::status));
         RuleMetrics ruleMetrics = metrics.showRules(node::latest, node::tableQuota);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
@@ -257,8 +259,8 @@ final class NodeAssembly implements Closeable {
         }
         MissingUsers.warn(identity.node(), node.latest(), webConfig);
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
-        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands, alarms.admission()::tableQuota));
-        parts.opened("first scrape", FirstScrape.start(node.latest(), alarms.readMemory()));
+        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands, condition.admission()::tableQuota));
+        parts.opened("first scrape", FirstScrape.start(node.latest(), condition.readMemory()));
         schedule.ifPresent(each -> parts.opened("scheduled backups", each.start(own.get())));
         parts.opened("heap sizer", HeapSizer.start());
         if (!config.scrape().maxStaleness().isZero()) {
@@ -296,7 +298,7 @@ final class NodeAssembly implements Closeable {
         ServerLimits limits = ServerLimits.of(
                 heap, config.push().bodyBytesMax(), webConfig.state().tls().isPresent());
         NodeApi api = new NodeApi(services, config.web(), webConfig, limits);
-        HeapUse use = alarms.heapUse();
+        HeapUse use = condition.heapUse();
         services.metrics().showHeap(use, limits.pushes()::waiting);
         HttpServer http = parts.opened("HTTP", api.serve());
         use.add(HeapPlan.Part.CONNECTIONS, http::connectionBytes);
@@ -352,12 +354,13 @@ final class NodeAssembly implements Closeable {
                 client,
                 Clock.systemUTC(),
                 bootstrap.markingRemoval(supervisor),
-                alarms.admission(),
-                unloaded -> alarms.readMemory().giveWay(unloaded, List.of()),
+                condition.admission(),
+                unloaded -> condition.readMemory().giveWay(unloaded, List.of()),
                 this::unreadyBecause);
     }
 
-    private NodeAdmin nodeAdmin(NodeIdentity own, ClusterBootstrap bootstrap, RaftNode node, PeerClient client) {
+    private NodeAdmin nodeAdmin(
+            NodeIdentity own, ClusterBootstrap bootstrap, RaftNode node, PeerClient client, NodeAlarms alarms) {
         NodeReporter reporter = new NodeReporter(
                 bootstrap::self,
                 build.version(),
@@ -404,11 +407,11 @@ final class NodeAssembly implements Closeable {
         return thread;
     }
 
-    private NodeMetrics metrics(DataFolder.Identity identity, RaftNode node, LastBackup lastBackup) {
+    private NodeMetrics metrics(DataFolder.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
         NodeMetrics metrics =
                 new NodeMetrics(build, config.cluster().isAlone() ? Optional.empty() : Optional.of(identity.node()));
         metrics.showReplication(node::status, node::statistics);
-        metrics.showAlarms(alarms.board()::all, alarms::disk);
+        metrics.showAlarms(condition.board()::all, () -> Optional.of(alarms.disk()));
         metrics.showContacts(node.id(), node::status, alarms.reports());
         metrics.showStore(node::latest);
         metrics.showLimits(node::latest, pushSettings.rules().store());
@@ -448,7 +451,7 @@ final class NodeAssembly implements Closeable {
                         parsing,
                         Optional.of(new PushMonitor(metrics, refusals, identity.node()))),
                 new DeletionService(
-                        appender, pushSettings.rules(), config.web().adminApi(), alarms.admission()::trashBytesMax),
+                        appender, pushSettings.rules(), config.web().adminApi(), condition.admission()::trashBytesMax),
                 reader,
                 node::confirmsLeadership,
                 supervisor.readiness(),
@@ -460,7 +463,7 @@ final class NodeAssembly implements Closeable {
                         startedAt),
                 sight(node, admin),
                 config.scrape().maxStaleness(),
-                alarms.readMemory(),
+                condition.readMemory(),
                 termination::ask);
     }
 
@@ -477,7 +480,7 @@ final class NodeAssembly implements Closeable {
                 node::status,
                 node::statistics,
                 admin::report,
-                alarms.admission()::refusesPushes,
+                condition.admission()::refusesPushes,
                 admin::survey);
     }
 
@@ -493,7 +496,7 @@ final class NodeAssembly implements Closeable {
     /** Keeps leadership and requests away from this node, or ends that. Returns the previous state. */
     private boolean setDrained(boolean drained) {
         boolean before = supervisor.readiness().setDrained(drained);
-        alarms.askMembers();
+        condition.askMembers();
         return before;
     }
 

@@ -2,6 +2,7 @@ package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
+import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.cluster.alarms.AlarmBoard;
 import dev.quorumgate.cluster.alarms.DiskWatch;
 import dev.quorumgate.cluster.alarms.HeapUse;
@@ -27,11 +28,9 @@ import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
-import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -44,81 +43,88 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the alarms of this node and the watches for their causes. */
-public final class NodeAlarms implements PeerNotifications, Closeable {
-
+/**
+ * Starts the watches of this node, and connects them to operators and the other members. A watch checks one cause, such as a full disk, and raises
+ * or clears its alarm on the {@link AlarmBoard}. The watches need several threads, because a hanging disk or a full collection blocks some of them.
+ */
+public final class NodeAlarms implements PeerNotifications {
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
 
     private static final long FILES_MILLIS = 1000;
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
-    private final NodeConfig config;
-    private final Clock clock;
-    private final ShutdownHook termination;
+    private final String self;
     private final AlarmBoard board;
     private final PushAdmission admission;
-    private final MemberReports reports = new MemberReports(System::nanoTime);
-    private final Closer watches = new Closer();
-    private final ReadMemory readMemory = new ReadMemory(HeapPlan.ofThisProcess());
     private final HeapUse heapUse;
+    private final ForeignMembership foreignMembership;
+    private final Supplier<Optional<String>> fileProblem;
+    private final MemberReports reports = new MemberReports(System::nanoTime);
+    private final DiskWatch disk;
+    private final HeapWatch heap;
+    private final SyncWatch syncs;
+    private final LeaderWatch leaders;
+    private final LeaderRound round;
+
+    /** Bound later, because the backups that read snapshots also report damage here. */
     private volatile BooleanSupplier snapshotCheck = () -> false;
-    private volatile Optional<DiskWatch> disk = Optional.empty();
-    private volatile Optional<HeapWatch> heap = Optional.empty();
-    private volatile Optional<SyncWatch> syncs = Optional.empty();
-    private volatile Optional<LeaderWatch> leaders = Optional.empty();
-    private volatile Supplier<Optional<String>> fileProblem = Optional::empty;
-    private volatile String self = "";
-    private volatile Optional<LeaderRound> round = Optional.empty();
-    private volatile Optional<ReportPoller> poller = Optional.empty();
-    private volatile Optional<ForeignMembership> foreignMembership = Optional.empty();
 
-    public NodeAlarms(NodeConfig config, Clock clock, ShutdownHook termination) {
-        this.config = config;
-        this.clock = clock;
-        this.termination = termination;
-        // A leader decides at once: a second of further pushes could fill the rest of its heap or disk.
-        this.board = new AlarmBoard(clock, this::askMembers);
-        this.heapUse = new HeapUse(HeapPlan.ofThisProcess(), config.otlp().senderBytes());
-        this.admission =
-                new PushAdmission(config.trashBytes(), config.otlp().senderBytes(), this::heap, this::askMembers);
-        heapUse.add(HeapPlan.Part.SCRAPE_CACHE, readMemory.cache()::bytes);
-    }
+    /**
+     * What the watches need to know of the certificates and the web configuration.
+     *
+     * @param problem why the files on disk cannot be loaded; empty if they can
+     * @param certificateEnd when the certificate for other members expires; empty without TLS
+     */
+    public record WatchedFiles(Supplier<Optional<String>> problem, Supplier<Optional<Instant>> certificateEnd) {}
 
-    public HeapUse heapUse() {
-        return heapUse;
-    }
+    /**
+     * Starts all watches.
+     *
+     * @param watches gets each watch as it starts, because the node may be stopped before this returns
+     */
+    public NodeAlarms(
+            NodeConfig config,
+            NodeCondition condition,
+            RaftNode node,
+            PeerClient peers,
+            WatchedFiles files,
+            Supervisor supervisor,
+            ShutdownHook termination,
+            Closer watches)
+            throws IOException {
+        self = node.id().name();
+        board = condition.board();
+        admission = condition.admission();
+        heapUse = condition.heapUse();
+        foreignMembership = node.foreignMembership();
+        fileProblem = files.problem();
 
-    NodeReport.Heap heap() {
-        return new NodeReport.Heap(heapUse.plan(), heap.map(HeapWatch::isTight).orElse(false));
-    }
+        DiskWatch.Owner owner = ownerOf(node, admission, supervisor, termination);
+        disk = watches.opened(
+                "disk watch", DiskWatch.start(self, config.storage(), config.storageReserveBytes(), board, owner));
+        accountFor(node, config, heapUse);
+        heap = watches.opened(
+                "heap watch", HeapWatch.start(heapUse, readsOf(node, condition.readMemory()), self, board));
+        syncs = watches.opened("sync watch", SyncWatch.start(node::statistics, self, board));
+        leaders = new LeaderWatch(node.id(), board, config.raft().electionTimeout(), System::nanoTime);
+        supervisor.readiness().askAboutHealth(leaders::unhealthyBecause);
 
-    public ReadMemory readMemory() {
-        return readMemory;
-    }
-
-    private HeapWatch.Reads reads(RaftNode node) {
-        return new HeapWatch.Reads() {
-            @Override
-            public void limitGrowth(long room) {
-                readMemory.cache().limitGrowth(room);
-            }
-
-            @Override
-            public LongSupplier giveWay() {
-                return readMemory.giveWay(
-                        node.latest(),
-                        node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()
-                                .toList());
-            }
-
-            @Override
-            public CompletableFuture<Void> catchUp() {
-                return node.linearizable().thenRun(() -> {}); // drops the view, which would keep old groups in the heap
-            }
+        OwnerThread thread = watches.opened("leader's round", new OwnerThread("leader-round"));
+        ClusterPeers cluster = new RaftClusterPeers(node, peers, supervisor.readiness(), disk);
+        round = new LeaderRound(cluster, board, admission, System::nanoTime, thread::run);
+        ReportPoller.Listener listener = (local, others, fresh) -> {
+            leaders.check(local, others);
+            return round.update(local, others, fresh);
         };
+        ReportPoller poller = new ReportPoller(cluster, reports, listener, Clock.systemUTC(), thread::run);
+        condition.askMembersBy(poller::poll);
+        thread.every(ReportPoller.PERIOD_MILLIS, poller::poll);
+
+        watches.opened("health watch", new HealthWatch(node, reports, board, files.certificateEnd()).start());
+        watches.opened("config watch", new OwnerThread("config-watch")).every(FILES_MILLIS, this::checkFiles);
     }
 
-    public AlarmBoard board() {
+    AlarmBoard board() {
         return board;
     }
 
@@ -126,76 +132,28 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         return reports;
     }
 
-    public PushAdmission admission() {
-        return admission;
+    NodeReport.Heap heap() {
+        return heapUse.report();
     }
 
     /** Why this node refuses pushes that it could store; empty if it does not, or if another node leads. */
     Optional<String> refusesPushesBecause() {
-        return admission.refusesPushesBecause().or(() -> foreignMembership.flatMap(ForeignMembership::refusal));
+        return admission.refusesPushesBecause().or(foreignMembership::refusal);
     }
 
-    /** The disk space at the last check; empty before the first one. */
-    public Optional<NodeReport.Disk> disk() {
-        return disk.map(DiskWatch::latest);
+    /** The disk space at the last check. */
+    public NodeReport.Disk disk() {
+        return disk.latest();
     }
 
-    /** Starts to watch the disk, the heap and the other members. */
-    public void watch(NodeId self, RaftNode node, PeerClient peers, Readiness readiness, NodeFaults faults)
-            throws IOException {
-        this.self = self.name();
-        foreignMembership = Optional.of(node.foreignMembership());
-        DiskWatch watch = watches.opened(
-                "disk watch",
-                DiskWatch.start(
-                        self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
-        disk = Optional.of(watch);
-
-        heapUse.addState(node::latest);
-        heapUse.limitTables(node::tableQuota);
-        heapUse.limitTables(
-                () -> new TableQuota(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE));
-        heapUse.add(HeapPlan.Part.COMMANDS, node::heldBytes);
-        heap = Optional.of(watches.opened("heap watch", HeapWatch.start(heapUse, reads(node), self.name(), board)));
-        syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::statistics, self.name(), board)));
-        LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
-        leaders = Optional.of(leaderWatch);
-        readiness.askAboutHealth(leaderWatch::unhealthyBecause);
-        OwnerThread thread = watches.opened("leader's round", new OwnerThread("leader-round"));
-        ClusterPeers cluster = new RaftClusterPeers(node, peers, readiness, watch);
-        LeaderRound leaderRound = new LeaderRound(cluster, board, admission, System::nanoTime, thread::run);
-        round = Optional.of(leaderRound);
-        ReportPoller.Listener listener = (local, others, fresh) -> {
-            leaderWatch.check(local, others);
-            return leaderRound.update(local, others, fresh);
-        };
-        poller = Optional.of(new ReportPoller(cluster, reports, listener, clock, thread::run));
-        thread.every(ReportPoller.PERIOD_MILLIS, this::askMembers);
-    }
-
-    /**
-     * Watches the certificates and the web configuration on disk. The node continues with the content that it has loaded
-     * before, so without an alarm a mistake would appear only when its next start fails.
-     *
-     * @param problem the problem of the files; empty for none
-     */
-    public void watchFiles(Supplier<Optional<String>> problem) {
-        fileProblem = problem;
-        watches.opened("config watch", new OwnerThread("config-watch"))
-                .every(
-                        FILES_MILLIS,
-                        () -> problem.get()
-                                .ifPresentOrElse(
-                                        found -> board.raise(
-                                                Alarm.Kind.BAD_CONFIG,
-                                                self,
-                                                "correct this before the node restarts: " + found),
-                                        () -> board.clear(Alarm.Kind.BAD_CONFIG, self)));
-    }
-
-    /** Starts the {@link HealthWatch}. */
-    public void watchHealth(RaftNode node, Supplier<Optional<Instant>> certificateEnd) {
-        watches.opened("health watch", new HealthWatch(node, reports, board, certificateEnd).start());
+    /** The node continues with the files that it has loaded before, so without an alarm a mistake would appear only when its next start fails. */
+    private void checkFiles() {
+        Optional<String> problem = fileProblem.get();
+        if (problem.isPresent()) {
+            board.raise(Alarm.Kind.BAD_CONFIG, self, "correct this before the node restarts: " + problem.get());
+        } else {
+            board.clear(Alarm.Kind.BAD_CONFIG, self);
+        }
     }
 
     @Override
@@ -208,15 +166,10 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         return reports.lastProblem(member.id());
     }
 
-    /** Asks the other members now instead of within a second. */
-    public void askMembers() {
-        poller.ifPresent(ReportPoller::poll);
-    }
-
     @Override
     public void pushesRefused(boolean refused, long term) {
         admission.receive(refused, term);
-        leaders.ifPresent(LeaderWatch::heardAnotherLeader);
+        leaders.heardAnotherLeader();
     }
 
     @Override
@@ -226,7 +179,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
 
     @Override
     public void askedByAnotherCluster(String clusterId, String peerId) {
-        foreignMembership.ifPresent(each -> each.record(clusterId, peerId));
+        foreignMembership.record(clusterId, peerId);
     }
 
     @Override
@@ -256,13 +209,12 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     /** Checks whether the cause of an alarm is gone, and then clears the alarm. */
     boolean recheck(Alarm alarm, boolean dryRun) {
         boolean isGone = switch (alarm.kind()) {
-            case NOSPACE -> disk.map(DiskWatch::hasRoom).orElse(false);
-            case CLOCK_SKEW ->
-                round.map(each -> each.isClockRight(alarm.member())).orElse(false);
+            case NOSPACE -> disk.hasRoom();
+            case CLOCK_SKEW -> round.isClockRight(alarm.member());
             case CORRUPT -> snapshotCheck.getAsBoolean();
             case DIVERGED -> false; // the next comparison decides
-            case SLOW_DISK -> syncs.map(SyncWatch::isFine).orElse(false);
-            case NOMEMORY -> heap.map(HeapWatch::hasRoom).orElse(false);
+            case SLOW_DISK -> syncs.isFine();
+            case NOMEMORY -> heap.hasRoom();
             case BAD_CONFIG -> fileProblem.get().isEmpty();
             case NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // the next round decides
         };
@@ -277,12 +229,38 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         snapshotCheck = check;
     }
 
-    @Override
-    public void close() {
-        watches.close();
+    private static void accountFor(RaftNode node, NodeConfig config, HeapUse heapUse) {
+        heapUse.addState(node::latest);
+        heapUse.limitTables(node::tableQuota);
+        heapUse.limitTables(
+                () -> new TableQuota(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE));
+        heapUse.add(HeapPlan.Part.COMMANDS, node::heldBytes);
     }
 
-    private DiskWatch.Owner ownerOf(RaftNode node, NodeFaults faults) {
+    private static HeapWatch.Reads readsOf(RaftNode node, ReadMemory readMemory) {
+        return new HeapWatch.Reads() {
+            @Override
+            public void limitGrowth(long room) {
+                readMemory.cache().limitGrowth(room);
+            }
+
+            @Override
+            public LongSupplier giveWay() {
+                return readMemory.giveWay(
+                        node.latest(),
+                        node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()
+                                .toList());
+            }
+
+            @Override
+            public CompletableFuture<Void> catchUp() {
+                return node.linearizable().thenRun(() -> {}); // drops the view, which would keep old groups in the heap
+            }
+        };
+    }
+
+    private static DiskWatch.Owner ownerOf(
+            RaftNode node, PushAdmission admission, NodeFaults faults, ShutdownHook termination) {
         return new DiskWatch.Owner() {
             @Override
             public void shortenLog() {

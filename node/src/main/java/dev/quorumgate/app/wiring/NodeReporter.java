@@ -28,8 +28,6 @@ import java.util.function.Supplier;
 
 /** Creates the report of this node. Thread-safe. */
 public final class NodeReporter {
-    private static final NodeReport.Disk UNKNOWN_DISK = new NodeReport.Disk(-1, -1, -1);
-
     private final Supplier<Member> self;
     private final String version;
     private final RaftNode node;
@@ -78,7 +76,7 @@ public final class NodeReporter {
         Optional<ReplicationStatistics> statistics = node.statistics();
         Groups view = node.latest();
         Instant now = clock.instant();
-        NodeReport.Disk disk = alarms.disk().orElse(UNKNOWN_DISK);
+        NodeReport.Disk disk = alarms.disk();
         Configuration configuration = node.configuration();
         dev.quorumgate.proto.admin.NodeReport.Builder report = dev.quorumgate.proto.admin.NodeReport.newBuilder()
                 .setMember(self.get().toMessage())

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.alarms;
 
 import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.Groups;
@@ -21,6 +22,7 @@ public final class HeapUse implements HeapWatch.Contents {
     private final Map<HeapPlan.Part, LongSupplier> parts = new ConcurrentSkipListMap<>();
     private volatile Supplier<Groups> latest = () -> Groups.EMPTY;
     private volatile Supplier<TableQuota> quota;
+    private volatile boolean isTight;
 
     /**
      * The memory of one part.
@@ -39,6 +41,11 @@ public final class HeapUse implements HeapWatch.Contents {
 
     public HeapPlan plan() {
         return plan;
+    }
+
+    /** Returns what the leader needs to know of this heap to choose a {@link TableQuota}. */
+    public NodeReport.Heap report() {
+        return new NodeReport.Heap(plan, isTight);
     }
 
     public void add(HeapPlan.Part part, LongSupplier usedBytes) {
@@ -107,6 +114,11 @@ public final class HeapUse implements HeapWatch.Contents {
     @Override
     public boolean tablesCanShrink() {
         return !latest.get().history().usedQuota().fitsInto(tightQuota);
+    }
+
+    @Override
+    public void setTight(boolean isTight) {
+        this.isTight = isTight;
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * process, so they are rare unless the store grows or the heap is about to overflow.
  *
  * <p>Reads must not cause the alarm. So they give way before the second collection, and what they still hold does not count. The replicated
- * tables give way next: the watch reports that the heap {@link #isTight}, and gives the leader some seconds to shrink them.
+ * tables give way next: the watch reports that the heap is {@linkplain Contents#setTight tight}, and gives the leader some seconds to shrink them.
  *
  * <p>A node that catches up may hold groups which the cluster has deleted since. Its alarm would refuse pushes on all members. So the second
  * collection counts only when the node has caught up, or when the heap is about to overflow.
@@ -82,6 +82,9 @@ public final class HeapWatch implements Closeable {
         /** Returns whether the tables are larger than they may be in a tight heap. */
         boolean tablesCanShrink();
 
+        /** Sets whether the replicated tables should shrink. */
+        void setTight(boolean isTight);
+
         /** Says what holds the heap. */
         String describe();
 
@@ -120,7 +123,6 @@ public final class HeapWatch implements Closeable {
     private int pause = CALM;
     private Phase phase = Phase.NORMAL;
     private boolean hasGrown;
-    private volatile boolean isTight;
     private long shrinkingMillis;
     private long sizeAtCollection;
     private long lastUsed = -1;
@@ -172,11 +174,6 @@ public final class HeapWatch implements Closeable {
         return usedBytes.getAsLong() < fullBytes;
     }
 
-    /** Whether the replicated tables should shrink. Any thread may call it. */
-    public boolean isTight() {
-        return isTight;
-    }
-
     @Override
     public void close() {
         thread.close();
@@ -194,7 +191,7 @@ public final class HeapWatch implements Closeable {
         checksSinceCollection = Math.min(PAUSE_MAX, checksSinceCollection + (int) (periodMillis() / CHECK_MILLIS));
         long used = measure();
         if (used < LOOSE * maxBytes) {
-            isTight = false;
+            contents.setTight(false);
             shrinkingMillis = 0;
         }
         if (board.has(Alarm.Kind.NOMEMORY, self)) {
@@ -294,7 +291,7 @@ public final class HeapWatch implements Closeable {
 
     /** Asks for smaller tables, and returns whether it is worth waiting another period for them. */
     private boolean giveTablesTime(long used) {
-        isTight = true;
+        contents.setTight(true);
         boolean hasTime = shrinkingMillis < SHRINKING_MILLIS_MAX && used < NEARLY_OVERFLOWING * maxBytes;
         if (!hasTime || !contents.tablesCanShrink()) {
             return false;

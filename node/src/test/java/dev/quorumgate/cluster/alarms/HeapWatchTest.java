@@ -41,6 +41,7 @@ class HeapWatchTest {
         }
     };
     private boolean tablesCanShrink;
+    private boolean isTight;
     private long requestBytes;
     private final HeapWatch.Contents contents = new HeapWatch.Contents() {
         @Override
@@ -56,6 +57,11 @@ class HeapWatchTest {
         @Override
         public boolean tablesCanShrink() {
             return tablesCanShrink;
+        }
+
+        @Override
+        public void setTight(boolean tight) {
+            isTight = tight;
         }
 
         @Override
@@ -111,7 +117,7 @@ class HeapWatchTest {
         check(10);
 
         assertThat(alarms).isZero();
-        assertThat(watch.isTight()).isFalse();
+        assertThat(isTight).isFalse();
     }
 
     @Test
@@ -178,18 +184,18 @@ class HeapWatchTest {
         used = 82;
         tablesCanShrink = true;
         check(10);
-        assertThat(watch.isTight()).isTrue();
+        assertThat(isTight).isTrue();
 
         used = 72;
         garbage = 10;
         tablesCanShrink = false;
         check(10);
         assertThat(alarms).isZero();
-        assertThat(watch.isTight()).isTrue();
+        assertThat(isTight).isTrue();
 
         used = 59;
         check(1);
-        assertThat(watch.isTight()).isFalse();
+        assertThat(isTight).isFalse();
     }
 
     @Test
