@@ -94,9 +94,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the parts of a node in order, and stops them in reverse. HTTP listens before replication starts, so that health
- * checks work and requests wait while the log is replayed. It stops before replication, so that requests in progress can
- * still use the log.
+ * The composition root: starts the parts of a node in order, and stops them in reverse. Wiring them by hand is verbose, but shows that order.
+ *
+ * <p>HTTP listens before replication starts, so that health checks work and requests wait while the log is replayed. It stops before replication,
+ * so that requests in progress can still use the log.
  */
 final class NodeAssembly implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeAssembly.class);
@@ -125,6 +126,34 @@ final class NodeAssembly implements Closeable {
     /** Called before anything is closed; does nothing until the node is ready for the first time. */
     private volatile Runnable drain = () -> {};
 
+    /** What the node has read from disk. */
+    private record Storage(
+            WebConfigFile webConfig,
+            Optional<NodeTls> tls,
+            DataFolder.Identity identity,
+            NodeIdentity own,
+            Optional<Takeover> takeover) {}
+
+    /** The Raft node and its links to other members. During a takeover, {@code reader} and {@code commands} wait behind {@code gate}. */
+    private record Replication(
+            RaftNode node,
+            RpcChannels channels,
+            PeerClient client,
+            BootstrapHandshake handshake,
+            ClusterBootstrap bootstrap,
+            NodeAlarms alarms,
+            TakeoverGate gate,
+            GroupsReader reader,
+            CommandLog commands) {}
+
+    /** What later steps need of the servers and their services. */
+    private record Ports(
+            HttpServer http,
+            NodeAdmin admin,
+            WarmUp warmUp,
+            RuleMetrics ruleMetrics,
+            Optional<ScheduledBackups> schedule) {}
+
     /**
      * @param termination stops the process, after a request over HTTP or for a full disk
      */
@@ -142,17 +171,27 @@ final class NodeAssembly implements Closeable {
      * @throws IOException if it cannot start; the message says what to do, in one line for each mistake
      */
     void start() throws IOException, InterruptedException {
-        NodeConfig.Cluster cluster = config.cluster();
         logger.atInfo()
                 .addKeyValue("version", build.version())
                 .addKeyValue("java", build.javaVersion())
                 .log("starting Quorumgate");
         HeapFlags.withOtherWarnings(config).forEach(logger::warn);
         HeapFlags.requireRoom(config.push());
+
+        Storage storage = openStorage();
+        Replication replication = createReplication(storage);
+        Ports ports = openPorts(storage, replication);
+        joinCluster(storage, replication, ports);
+        startTasks(storage, replication, ports);
+        reportReady(storage, replication, ports);
+    }
+
+    /** Reads the configuration files first, so that a mistake in them leaves the data directory untouched. */
+    private Storage openStorage() throws IOException, InterruptedException {
         WebConfigFile webConfig = parts.opened(
                 "web configuration", WebConfigFile.open(config.web().configFile()));
-        logAddresses(cluster);
-        Optional<NodeTls> tls = NodeTls.open(cluster);
+        logAddresses(config.cluster());
+        Optional<NodeTls> tls = NodeTls.open(config.cluster());
         tls.ifPresent(each -> parts.opened("certificates", each));
         DataFolder folder =
                 parts.opened("data folder", DataFolder.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
@@ -165,16 +204,22 @@ final class NodeAssembly implements Closeable {
             takeover.get().begin();
             supervisor.readiness().setTakingOver(true);
         }
-        DataFolder.Identity identity = DataFolderCheck.of(folder, cluster);
+        DataFolder.Identity identity = DataFolderCheck.of(folder, config.cluster());
         folder.rememberStart(new StartLine(config.shownFlags().given()));
-        NodeIdentity own = new NodeIdentity(folder, identity);
+        return new Storage(webConfig, tls, identity, new NodeIdentity(folder, identity), takeover);
+    }
 
+    /** Creates the Raft node and starts its watches. Raft itself starts in {@link #joinCluster}. */
+    private Replication createReplication(Storage storage) throws IOException {
+        WebConfigFile webConfig = storage.webConfig();
+        Optional<NodeTls> tls = storage.tls();
+        NodeIdentity own = storage.own();
         RpcChannels channels = parts.opened("channels", new RpcChannels(tls.map(NodeTls::rpc)));
         PeerClient client = new PeerClient(own::clusterId, channels);
         BootstrapHandshake handshake =
                 new BootstrapHandshake(own, config.restoreFrom().isPresent());
         ClusterBootstrap bootstrap = new ClusterBootstrap(
-                cluster,
+                config.cluster(),
                 own,
                 client,
                 handshake,
@@ -182,16 +227,18 @@ final class NodeAssembly implements Closeable {
         RaftNode node = parts.opened("replication", raftNode(bootstrap, client, tls.map(NodeTls::members)));
         supervisor.announceBy(new ExitNotice(node, client)::send);
         supervisor.closeAtEnd(node::closeStore);
+
         NodeAlarms.WatchedFiles files = new NodeAlarms.WatchedFiles(
                 () -> tls.flatMap(NodeTls::problem).or(webConfig::problem), () -> tls.map(NodeTls::endForMembers));
         Closer watches = parts.opened("alarms", new Closer());
         NodeAlarms alarms = new NodeAlarms(config, condition, node, client, files, supervisor, termination, watches);
+
         TakeoverGate gate = new TakeoverGate(this::unreadyBecause);
         GroupsReader ownReader = new OwnClusterReader(node, node.foreignMembership());
-        GroupsReader reader = takeover.isEmpty()
+        GroupsReader reader = storage.takeover().isEmpty()
                 ? ownReader
                 : gate.before(ownReader, config.scrape().timeout());
-        CommandLog commands = takeover.isEmpty()
+        CommandLog commands = storage.takeover().isEmpty()
                 ? node.commandLog()
                 : gate.before(node.commandLog(), config.push().timeout());
         supervisor
@@ -199,50 +246,66 @@ final class NodeAssembly implements Closeable {
                 .askAlso(() -> node.foreignMembership()
                         .refusal()
                         .or(() -> node.participation().asideBecause()));
-        NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client, alarms));
+        return new Replication(node, channels, client, handshake, bootstrap, alarms, gate, reader, commands);
+    }
+
+    /** Serves other members, operators and clients. Members need each other's admin ports to form a cluster. */
+    private Ports openPorts(Storage storage, Replication replication) throws IOException {
+        WebConfigFile webConfig = storage.webConfig();
+        Optional<NodeTls> tls = storage.tls();
+        RaftNode node = replication.node();
+        NodeAlarms alarms = replication.alarms();
+        NodeAdmin admin = parts.opened("node admin", nodeAdmin(storage.own(), replication));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
         NodeBackups backups =
                 new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
         alarms.checkSnapshotsBy(backups::isReadable);
-        Optional<ScheduledBackups> schedule = config.backups()
-                .map(any -> new ScheduledBackups(
-                        config,
-                        backups,
-                        () -> !node.latest().byKey().isEmpty(),
-                        lastBackup,
-                        Instant::now,
-                        System::nanoTime));
+        Optional<ScheduledBackups> schedule = backupSchedule(node, backups, lastBackup);
         HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule, condition.heapUse());
-        NodeMetrics metrics = metrics(identity, node, alarms, lastBackup);
+
+        NodeMetrics metrics = metrics(storage.identity(), node, alarms, lastBackup);
         metrics.showScheduledBackups(() -> schedule.map(ScheduledBackups::status));
         RuleMetrics ruleMetrics = metrics.showRules(node::latest, node::tableQuota);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
-        CommandAppender appender = new CommandAppender(commands);
-        NodeServices services = services(identity, node, reader, appender, metrics, admin);
+        CommandAppender appender = new CommandAppender(replication.commands());
+        NodeServices services = services(storage.identity(), node, replication.reader(), appender, metrics, admin);
+
         PeerEndpoint peers = parts.opened(
-                "peer service", new PeerEndpoint(own::clusterId, handshake, node, admin::reportAt, alarms));
+                "peer service",
+                new PeerEndpoint(storage.own()::clusterId, replication.handshake(), node, admin::reportAt, alarms));
         AdminEndpoint operators = parts.opened(
                 "admin service",
-                adminEndpoint(admin, channels, services, node, appender, lastBackup.recording(backups), host));
+                adminEndpoint(
+                        admin, replication.channels(), services, node, appender, lastBackup.recording(backups), host));
         RpcServer rpc = parts.opened(
                 "admin port",
                 startRpcServer(
-                        cluster.adminListenAddress(),
+                        config.cluster().adminListenAddress(),
                         tls.map(NodeTls::rpc),
                         List.of(peers.bindService(), operators.definition())));
         parts.opened("health over gRPC", reportHealth(rpc));
+
         HttpServer http = serveClients(services, webConfig);
-        webUrl = webUrl(http, bootstrap.self());
+        webUrl = webUrl(http, replication.bootstrap().self());
         WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
         warmUp.whileStarting();
         parts.opened("leadership", node::transferLeadershipAtStop);
+        return new Ports(http, admin, warmUp, ruleMetrics, schedule);
+    }
 
+    /** Starts Raft, and waits until this node can serve reads. That may take until an operator starts or adds other nodes. */
+    private void joinCluster(Storage storage, Replication replication, Ports ports)
+            throws IOException, InterruptedException {
+        Optional<Takeover> takeover = storage.takeover();
+        RaftNode node = replication.node();
+        ClusterBootstrap bootstrap = replication.bootstrap();
         bootstrap.searchCluster(config.restoreFrom().isPresent(), this::showWaitingForOperator);
         bootstrap.awaitForeignMembership(node.foreignMembership(), config.shownFlags(), this::showWaiting);
         bootstrap.begin(
                 node,
                 clusterId -> {
-                    FreeAddress.require("--cluster.listen-address", cluster.listenAddress());
+                    FreeAddress.require(
+                            "--cluster.listen-address", config.cluster().listenAddress());
                     node.start(clusterId);
                 },
                 this::showWaitingForOperator);
@@ -250,32 +313,44 @@ final class NodeAssembly implements Closeable {
             supervisor.readiness().unready(reason);
             ServiceManager.reportStatus(reason);
         });
-        handshake.confirmed();
+        replication.handshake().confirmed();
         if (takeover.isPresent()) {
             takeover.get().run(node, node.commandLog(), this::showWaiting);
             supervisor.readiness().setTakingOver(false);
-            takeover.get().awaitOthers(admin::survey, this::showWaitingForOperator);
-            gate.open();
+            takeover.get().awaitOthers(ports.admin()::survey, this::showWaitingForOperator);
+            replication.gate().open();
         }
-        MissingUsers.warn(identity.node(), node.latest(), webConfig);
-        parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
-        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands, condition.admission()::tableQuota));
+    }
+
+    /** Starts the background work that needs the replicated state. */
+    private void startTasks(Storage storage, Replication replication, Ports ports) {
+        RaftNode node = replication.node();
+        MissingUsers.warn(storage.identity().node(), node.latest(), storage.webConfig());
+        parts.opened("expiry", LeaderTasks.startExpiry(node, replication.commands(), ports.ruleMetrics()));
+        parts.opened(
+                "backlog",
+                LeaderTasks.startBacklogWatch(node, replication.commands(), condition.admission()::tableQuota));
         parts.opened("first scrape", FirstScrape.start(node.latest(), condition.readMemory()));
-        schedule.ifPresent(each -> parts.opened("scheduled backups", each.start(own.get())));
+        ports.schedule()
+                .ifPresent(each -> parts.opened(
+                        "scheduled backups", each.start(storage.own().get())));
         parts.opened("heap sizer", HeapSizer.start());
         if (!config.scrape().maxStaleness().isZero()) {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
         }
-        drain = new GracefulDrain(node, config.shutdownDelay(), () -> setDrained(true))::take;
-        warmUp.beforeReady();
+    }
+
+    private void reportReady(Storage storage, Replication replication, Ports ports) throws InterruptedException {
+        drain = new GracefulDrain(replication.node(), config.shutdownDelay(), () -> setDrained(true))::take;
+        ports.warmUp().beforeReady();
         supervisor.readiness().ready();
-        int members = Math.max(1, node.configuration().all().size());
+        int members = Math.max(1, replication.node().configuration().all().size());
         StartupBanner banner = new StartupBanner(
                 config,
                 members,
-                http.scheme(),
-                http.addresses().get(0),
-                !webConfig.state().config().passwords().isEmpty(),
+                ports.http().scheme(),
+                ports.http().addresses().get(0),
+                !storage.webConfig().state().config().passwords().isEmpty(),
                 build.version());
         ServiceManager.reportStarted(banner.node());
         banner.print(); // last, because standard output may block
@@ -359,19 +434,35 @@ final class NodeAssembly implements Closeable {
                 this::unreadyBecause);
     }
 
-    private NodeAdmin nodeAdmin(
-            NodeIdentity own, ClusterBootstrap bootstrap, RaftNode node, PeerClient client, NodeAlarms alarms) {
+    private NodeAdmin nodeAdmin(NodeIdentity own, Replication replication) {
         NodeReporter reporter = new NodeReporter(
-                bootstrap::self,
+                replication.bootstrap()::self,
                 build.version(),
-                node,
+                replication.node(),
                 supervisor.readiness(),
-                alarms,
+                replication.alarms(),
                 refusals,
                 () -> webUrl,
                 Clock.systemUTC(),
                 startedAt);
-        return new NodeAdmin(own::clusterId, reporter, node, client, this::setDrained, alarms);
+        return new NodeAdmin(
+                own::clusterId,
+                reporter,
+                replication.node(),
+                replication.client(),
+                this::setDrained,
+                replication.alarms());
+    }
+
+    private Optional<ScheduledBackups> backupSchedule(RaftNode node, NodeBackups backups, LastBackup lastBackup) {
+        return config.backups()
+                .map(any -> new ScheduledBackups(
+                        config,
+                        backups,
+                        () -> !node.latest().byKey().isEmpty(),
+                        lastBackup,
+                        Instant::now,
+                        System::nanoTime));
     }
 
     private AdminEndpoint adminEndpoint(
