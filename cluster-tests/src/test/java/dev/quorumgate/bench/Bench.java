@@ -10,7 +10,9 @@ public final class Bench {
     private static final String AGAINST = "--against=";
 
     private static final List<String> USUAL =
-            List.of("--memory", "--burst", "--restart", "--cluster", "--throughput", "--rates", "--node");
+            List.of("--memory", "--burst", "--short", "--restart", "--cluster", "--throughput", "--rates", "--node");
+
+    private static final List<String> COMPARED = List.of("--burst", "--short", "--rates");
 
     private Bench() {}
 
@@ -18,33 +20,40 @@ public final class Bench {
     public static void main(String[] arguments) throws Exception {
         Plan plan = List.of(arguments).contains("--quick") ? Plan.QUICK : Plan.FULL;
         double stolenBefore = ProcessFigures.stolenSeconds();
-        Optional<Path> other = Stream.of(arguments)
+        Optional<Path> baseline = Stream.of(arguments)
                 .filter(each -> each.startsWith(AGAINST))
                 .map(each -> Path.of(each.substring(AGAINST.length())).toAbsolutePath())
                 .findFirst();
-        if (other.isPresent()) {
-            System.out.println(new NodeBench(plan).against(other.get()));
-        } else {
-            List<String> parts =
-                    Stream.of(arguments).filter(each -> !each.equals("--quick")).toList();
-            for (String part : parts.isEmpty() ? USUAL : parts) {
-                System.out.println(run(part, plan));
-            }
+        List<String> parts = Stream.of(arguments)
+                .filter(each -> !each.equals("--quick") && !each.startsWith(AGAINST))
+                .toList();
+        List<String> usual = baseline.isPresent() ? COMPARED : USUAL;
+        for (String part : parts.isEmpty() ? usual : parts) {
+            System.out.println(run(part, plan, baseline));
         }
         System.out.printf(
                 "Steal time during this run: %.0f s. More than a few seconds distort the figures.%n",
                 ProcessFigures.stolenSeconds() - stolenBefore);
     }
 
-    private static Object run(String part, Plan plan) throws Exception {
+    /** Returns these setups, followed by the compared ones of the baseline if there is one. */
+    private static List<Setup> columns(List<Setup> own, Optional<Path> baseline, List<Setup> compared) {
+        return Stream.concat(own.stream(), compared.stream().flatMap(setup -> baseline.map(setup::of).stream()))
+                .toList();
+    }
+
+    private static Object run(String part, Plan plan, Optional<Path> baseline) throws Exception {
+        List<Setup> usual = List.of(Setup.DEFAULT);
+        List<Setup> profiles = List.of(Setup.DEFAULT, Setup.THROUGHPUT);
         return switch (part) {
             case "--memory" -> MemoryBench.run(plan);
-            case "--burst" -> new BurstBench(plan).run();
+            case "--burst" -> new BurstBench(plan, columns(Setup.ALL, baseline, usual)).run();
+            case "--short" -> new ShortLoadBench(plan, columns(usual, baseline, usual)).run();
             case "--restart" -> RestartBench.run(plan);
             case "--cluster" -> new ClusterBench(plan, Setup.DEFAULT).run();
             case "--warm-up" -> new ClusterBench(plan, Setup.DEFAULT).warmUp();
             case "--throughput" -> new ClusterBench(plan, Setup.THROUGHPUT).warmUp();
-            case "--rates" -> new NodeBench(plan).rates();
+            case "--rates" -> new NodeBench(plan).rates(columns(profiles, baseline, profiles));
             case "--node" -> new NodeBench(plan).run();
             case "--aggregation" -> AggregationBench.run(plan);
             case "--otlp" -> OtlpBench.run(plan);

@@ -23,10 +23,10 @@ final class BurstBench {
         Subject in(TestRun run) throws IOException, InterruptedException;
     }
 
-    BurstBench(Plan plan) {
+    BurstBench(Plan plan, List<Setup> setups) {
         this.plan = plan;
-        for (Setup setup : Setup.values()) {
-            columns.put(setup.column(3), run -> QuorumgateSubject.start(run, 3, setup.prefix()));
+        for (Setup setup : setups) {
+            columns.put(setup.column(3), run -> QuorumgateSubject.start(run, 3, setup));
         }
         columns.put("etcd", run -> EtcdSubject.start(run, List.of()));
     }
@@ -54,8 +54,8 @@ final class BurstBench {
             table.add("start until ready, s", column, (System.nanoTime() - begun) / 1e9);
             TimeUnit.MILLISECONDS.sleep((long) (idleSeconds * 1e3));
             Burst burst = burst(subject);
-            String row =
-                    "burst of %,d clients %.0f s later, slowest answer, s".formatted(plan.groups(CLIENTS), idleSeconds);
+            String row = "burst of %,d clients %.0f s later, maximum latency, s"
+                    .formatted(plan.groups(CLIENTS), idleSeconds);
             table.add(row, column, burst.slowest().toMillis() / 1000.0);
             table.addToSum("failed in all bursts", column, burst.failed());
         }

@@ -76,7 +76,7 @@ final class ClusterBench {
         try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
             Subject etcd = EtcdSubject.start(run, List.of());
             cold("", "etcd", etcd);
-            QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, setup.prefix());
+            QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, setup);
             cold("", ours, nodes);
             plan.saturate(nodes, EARLY_SECONDS - COLD_SECONDS);
             // One piece each. Short rounds in turn would give the compilers the time of etcd as well.
@@ -86,7 +86,7 @@ final class ClusterBench {
             table.add(early, "etcd", plan.saturate(etcd, COLD_SECONDS).perSecond());
             Pair pair = new Pair(plan, table, nodes, etcd);
             pair.pushes("warm");
-            if (setup == Setup.DEFAULT) {
+            if (setup.equals(Setup.DEFAULT)) {
                 pair.idle();
             }
             return nodes;

@@ -3,7 +3,6 @@ package dev.quorumgate.bench;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 
 /** Compares the resident memory of one node with that of a Pushgateway while groups and load grow. */
 record MemoryBench(Plan plan, Table table, String column, Subject subject) {
@@ -24,17 +23,17 @@ record MemoryBench(Plan plan, Table table, String column, Subject subject) {
         try (TestRun run = new TestRun(Path.of("bench/memory"))) {
             new MemoryBench(plan, table, PUSHGATEWAY, PushgatewaySubject.start(run)).measure(true);
         }
-        for (Setup setup : Setup.values()) {
+        for (Setup setup : Setup.ALL) {
             try (TestRun run = new TestRun(Path.of("bench/memory"))) {
-                Subject node = QuorumgateSubject.start(run, 1, setup.prefix());
-                new MemoryBench(plan, table, setup.column(1), node).measure(setup == Setup.DEFAULT);
+                Subject node = QuorumgateSubject.start(run, 1, setup);
+                new MemoryBench(plan, table, setup.column(1), node).measure(setup.equals(Setup.DEFAULT));
             }
         }
         return table;
     }
 
     private void measure(boolean grows) throws Exception {
-        pause(SETTLE_SECONDS);
+        plan.pause(SETTLE_SECONDS);
         add("empty");
         PushLoad few = new PushLoad(subject, plan.groups(1_000));
         ScrapeLoad scrapes = new ScrapeLoad(subject);
@@ -55,12 +54,8 @@ record MemoryBench(Plan plan, Table table, String column, Subject subject) {
         add("%,d groups, after plain and gzip scrapes".formatted(plan.groups(10_000)));
         plan.saturate(subject, BURST_SECONDS);
         add("then after pushes at full speed");
-        pause(SHRINK_SECONDS);
+        plan.pause(SHRINK_SECONDS);
         add("%.0f s later".formatted(plan.seconds(SHRINK_SECONDS)));
-    }
-
-    private void pause(double fullSeconds) throws InterruptedException {
-        TimeUnit.MILLISECONDS.sleep((long) (plan.seconds(fullSeconds) * 1e3));
     }
 
     private void add(String when) throws IOException {

@@ -1,13 +1,12 @@
 package dev.quorumgate.bench;
 
-import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** Compares one node with a Pushgateway, with a node that serves HTTPS, and with another version. */
+/** Compares one node with a Pushgateway, and with a node that serves HTTPS. */
 final class NodeBench {
     static final double WARM_UP_SECONDS = 45;
 
@@ -28,17 +27,18 @@ final class NodeBench {
     }
 
     /** Measures the rate of pushes with each profile, and that of a Pushgateway with and without its consistency check. */
-    Table rates() throws Exception {
-        Map<String, Subject> subjects = new LinkedHashMap<>();
-        try (TestRun run = new TestRun(Path.of("bench/one"));
-                TestRun second = new TestRun(Path.of("bench/second"))) {
-            subjects.put(Setup.DEFAULT.column(1), QuorumgateSubject.start(run, 1, Setup.DEFAULT.prefix()));
-            subjects.put(Setup.THROUGHPUT.column(1), QuorumgateSubject.start(second, 1, Setup.THROUGHPUT.prefix()));
+    Table rates(List<Setup> setups) throws Exception {
+        try (SideBySide nodes = new SideBySide();
+                TestRun run = new TestRun(Path.of("bench/one"))) {
+            Map<String, Subject> subjects = nodes.start(setups, 1);
             for (Subject node : subjects.values()) {
                 plan.saturate(node, WARM_UP_SECONDS);
             }
             subjects.put(UNCHECKED, PushgatewaySubject.start(run));
-            Table table = new Table(UNCHECKED, Setup.DEFAULT.column(1), Setup.THROUGHPUT.column(1), UNCHECKED, CHECKED);
+            Table table = new Table(
+                    UNCHECKED,
+                    Stream.concat(subjects.keySet().stream(), Stream.of(CHECKED))
+                            .toArray(String[]::new));
             for (int round = 0; round < Pair.ROUNDS_FACTOR * plan.rounds(); round++) {
                 for (Map.Entry<String, Subject> each : subjects.entrySet()) {
                     table.add(
@@ -73,24 +73,6 @@ final class NodeBench {
             }
         }
         return table + "\n" + tls;
-    }
-
-    /** Compares with a node of another checkout. Small differences need more rounds. */
-    Table against(Path checkout) throws Exception {
-        Table table = new Table("other checkout", "this checkout", "other checkout");
-        try (TestRun ours = new TestRun(Path.of("bench/this"));
-                TestRun other = new TestRun(Path.of("bench/other"))) {
-            Pair pair = new Pair(
-                    new Plan(3 * plan.rounds(), plan.scale()),
-                    table,
-                    QuorumgateSubject.startOf(ours, Build.root()),
-                    QuorumgateSubject.startOf(other, checkout));
-            for (Subject subject : pair.both()) {
-                plan.saturate(subject, WARM_UP_SECONDS);
-            }
-            pair.pushes("warm");
-        }
-        return table;
     }
 
     private void scrapes(Pair pair, Subject subject) throws Exception {

@@ -2,7 +2,6 @@ package dev.quorumgate.bench;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Two subjects that are measured in turn, so that other work on the machine affects both. */
 record Pair(Plan plan, Table table, Subject ours, Subject reference) {
@@ -37,10 +36,10 @@ record Pair(Plan plan, Table table, Subject ours, Subject reference) {
 
     /** Measures the processor time without requests. */
     void idle() throws IOException, InterruptedException {
-        TimeUnit.MILLISECONDS.sleep((long) (plan.seconds(SETTLE_SECONDS) * 1e3));
+        plan.pause(SETTLE_SECONDS);
         double seconds = plan.seconds(IDLE_SECONDS);
         double[] before = {ours.cpuSeconds(), reference.cpuSeconds()};
-        TimeUnit.MILLISECONDS.sleep((long) (seconds * 1e3));
+        plan.pause(IDLE_SECONDS);
         for (int i = 0; i < before.length; i++) {
             Subject subject = both().get(i);
             add(

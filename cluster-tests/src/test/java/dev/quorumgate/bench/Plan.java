@@ -1,6 +1,7 @@
 package dev.quorumgate.bench;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * How long the benchmarks measure.
@@ -18,6 +19,10 @@ record Plan(int rounds, double scale) {
 
     double seconds(double full) {
         return full * scale;
+    }
+
+    void pause(double fullSeconds) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep((long) (seconds(fullSeconds) * 1e3));
     }
 
     int groups(int full) {

@@ -1,6 +1,5 @@
 package dev.quorumgate.bench;
 
-import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -19,21 +18,18 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** Nodes with no flag that a user would not set. */
 record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements Subject {
-    /** The launcher of the package that {@code scripts/bench} has unpacked. */
-    private static final Path PACKAGED = Build.root().resolve("target/bench/bin/quorumgate");
     /** @param prefix of the command of each node */
     static QuorumgateSubject start(TestRun run, int nodes, List<String> prefix)
             throws IOException, InterruptedException {
-        TestCluster.Builder builder = run.cluster().nodes(nodes);
-        for (int node = 1; node <= nodes; node++) {
-            builder.prefixOf("n" + node, prefix);
-        }
-        return start(builder, PACKAGED, SocketFactory.getDefault());
+        return start(run, nodes, new Setup("", Setup.DEFAULT.home(), prefix));
     }
 
-    /** Starts one node of any checkout. */
-    static QuorumgateSubject startOf(TestRun run, Path checkout) throws IOException, InterruptedException {
-        return start(run.cluster().nodes(1), checkout.resolve("scripts/quorumgate"), SocketFactory.getDefault());
+    static QuorumgateSubject start(TestRun run, int nodes, Setup setup) throws IOException, InterruptedException {
+        TestCluster.Builder builder = run.cluster().nodes(nodes);
+        for (int node = 1; node <= nodes; node++) {
+            builder.prefixOf("n" + node, setup.prefix());
+        }
+        return start(builder, setup.launcher(), SocketFactory.getDefault());
     }
 
     private static QuorumgateSubject start(TestCluster.Builder builder, Path launcher, SocketFactory sockets)
@@ -66,7 +62,9 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, trust.getTrustManagers(), null);
         return start(
-                run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config), PACKAGED, tls.getSocketFactory());
+                run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config),
+                Setup.DEFAULT.launcher(),
+                tls.getSocketFactory());
     }
 
     @Override

@@ -27,10 +27,9 @@ final class RestartBench {
                 Setup.DEFAULT.column(3),
                 Setup.THROUGHPUT.column(3),
                 Setup.WITHOUT_CACHE.column(3));
-        for (Setup setup : Setup.values()) {
+        for (Setup setup : Setup.ALL) {
             try (TestRun run = new TestRun(Path.of("bench/restart"))) {
-                TestCluster cluster =
-                        QuorumgateSubject.start(run, 3, setup.prefix()).cluster();
+                TestCluster cluster = QuorumgateSubject.start(run, 3, setup).cluster();
                 PushLoad load = new PushLoad(balancer(run, cluster), plan.groups(1_000));
                 load.runAt(PER_SECOND, Plan.CLIENTS, PIECE_SECONDS);
                 FutureTask<Double> restart = new FutureTask<>(() -> restart(cluster));
@@ -43,7 +42,7 @@ final class RestartBench {
                     slowestMicros = Math.max(slowestMicros, piece.latencies().getMaxValue());
                 }
                 table.add("rolling restart under 300 pushes/s, s", setup.column(3), restart.get());
-                table.add("its slowest answer, s", setup.column(3), slowestMicros / 1e6);
+                table.add("its maximum latency, s", setup.column(3), slowestMicros / 1e6);
             }
         }
         return table;

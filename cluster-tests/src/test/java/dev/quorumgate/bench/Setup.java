@@ -1,30 +1,36 @@
 package dev.quorumgate.bench;
 
+import dev.quorumgate.clustertests.harness.Build;
+import java.nio.file.Path;
 import java.util.List;
 
-/** How the launcher of the package starts the nodes. */
-enum Setup {
-    DEFAULT("burst", List.of()),
-    THROUGHPUT("throughput", List.of("env", "QUORUMGATE_PROFILE=throughput")),
-    WITHOUT_CACHE("burst, no cache", List.of("env", "QUORUMGATE_CLASS_ARCHIVE=false"));
+/**
+ * How the nodes of a column are started.
+ *
+ * @param home the directory of an unpacked package
+ * @param prefix precedes the command of each node
+ */
+record Setup(String title, Path home, List<String> prefix) {
+    /** Where {@code scripts/bench} has unpacked the package of this checkout. */
+    private static final Path PACKAGED = Build.root().resolve("target/bench");
 
-    private final String title;
+    static final Setup DEFAULT = new Setup("burst", PACKAGED, List.of());
+    static final Setup THROUGHPUT = new Setup("throughput", PACKAGED, List.of("env", "QUORUMGATE_PROFILE=throughput"));
+    static final Setup WITHOUT_CACHE =
+            new Setup("burst, no cache", PACKAGED, List.of("env", "QUORUMGATE_CLASS_ARCHIVE=false"));
+    static final List<Setup> ALL = List.of(DEFAULT, THROUGHPUT, WITHOUT_CACHE);
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of
-    private final List<String> prefix;
-
-    Setup(String title, List<String> prefix) {
-        this.title = title;
-        this.prefix = prefix;
+    /** Returns the same setup for the package of another version. */
+    Setup of(Path baseline) {
+        return new Setup(title + ", baseline", baseline, prefix);
     }
 
-    /** The head of the column for so many nodes. */
+    Path launcher() {
+        return home.resolve("bin/quorumgate");
+    }
+
+    /** Returns the column heading for this number of nodes. */
     String column(int nodes) {
         return (nodes == 1 ? "1 node, " : nodes + " nodes, ") + title;
-    }
-
-    /** What stands before the command of each node. */
-    List<String> prefix() {
-        return prefix;
     }
 }

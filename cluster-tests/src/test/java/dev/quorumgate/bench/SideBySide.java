@@ -1,0 +1,32 @@
+package dev.quorumgate.bench;
+
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Clusters that run at the same time, so that they can take turns under load. */
+final class SideBySide implements AutoCloseable {
+    private final List<TestRun> runs = new ArrayList<>();
+
+    /** Starts a cluster of each setup, and returns them by column heading. The caller may add to the map. */
+    Map<String, Subject> start(List<Setup> setups, int nodes) throws IOException, InterruptedException {
+        Map<String, Subject> subjects = new LinkedHashMap<>();
+        for (Setup setup : setups) {
+            TestRun run = new TestRun(Path.of("bench/side-" + runs.size()));
+            runs.add(run);
+            subjects.put(setup.column(nodes), QuorumgateSubject.start(run, nodes, setup));
+        }
+        return subjects;
+    }
+
+    @Override
+    public void close() {
+        for (TestRun run : runs) {
+            run.close();
+        }
+    }
+}
