@@ -48,9 +48,8 @@ limit_heap() {
   [[ $given =~ $maxima ]] || ((heap <= $1)) || jvm+=("-Xmx$((initial > heap ? initial : heap))m")
 }
 
-# The heap of a node begins small, and the node shrinks it again after a burst. G1 grows it when its pauses take a certain share of the
-# time. That share is lower on machines with more memory, where G1 would take a gigabyte to save 2 %. There, the heap is made to grow
-# about as it would with 8 GiB.
+# The heap begins small; see HeapSizer. On a large machine, G1 would take a gigabyte to save 2 % of the time, so it is made to
+# grow as it would with 8 GiB.
 fit_heap() {
   local ratio chosen
   [[ $given =~ -Xms|(Initial|Min)(HeapSize|RAMPercentage) ]] || jvm+=(-Xms24m)

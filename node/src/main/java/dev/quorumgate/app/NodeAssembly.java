@@ -178,6 +178,7 @@ final class NodeAssembly implements Closeable {
         HeapFlags.withOtherWarnings(config).forEach(logger::warn);
         HeapFlags.requireRoom(config.push());
 
+        parts.opened("heap sizer", HeapSizer.start());
         Storage storage = openStorage();
         Replication replication = createReplication(storage);
         Ports ports = openPorts(storage, replication);
@@ -334,7 +335,6 @@ final class NodeAssembly implements Closeable {
         ports.schedule()
                 .ifPresent(each -> parts.opened(
                         "scheduled backups", each.start(storage.own().get())));
-        parts.opened("heap sizer", HeapSizer.start());
         if (!config.scrape().maxStaleness().isZero()) {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
         }

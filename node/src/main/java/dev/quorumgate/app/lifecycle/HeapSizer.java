@@ -17,16 +17,21 @@ import java.util.stream.Stream;
  * between two options. No fixed values suit both a busy and a quiet node, and a quiet one never marks. So this changes the options with the load.
  */
 public final class HeapSizer {
-    private static final long CHECK_MILLIS = 5000;
+    private static final long CHECK_MILLIS = 500;
     private static final String PERIOD = "G1PeriodicGCInterval";
     private static final String FREE_MAX = "MaxHeapFreeRatio";
     private static final String FREE_MIN = "MinHeapFreeRatio";
 
-    /** A node that allocates more between two checks is busy. That takes some hundred pushes each second. */
-    private static final long BUSY_BYTES = 48L << 20;
+    /** A quiet node allocates less between two checks. More takes some hundred pushes each second. */
+    private static final long QUIET_BYTES = 5L << 20;
 
-    /** A shorter burst gets no additional room. */
-    private static final int BUSY_CHECKS_MIN = 4;
+    /** A node with a larger excess is busy. A scrape of a few thousand groups stays below it. */
+    private static final long BUSY_BYTES = 16L << 20;
+
+    /** The room is kept for up to 25 idle seconds, because bursts often follow each other. */
+    static final int HOLD_CHECKS = 50;
+
+    private static final long EXCESS_MAX = BUSY_BYTES + HOLD_CHECKS * QUIET_BYTES;
 
     private static final long ROOM_BYTES = 160L << 20;
 
@@ -34,16 +39,22 @@ public final class HeapSizer {
     private static final long SLACK_BYTES = 16L << 20;
 
     /** Trimming pauses after this number of checks without a gain. */
-    private static final int ATTEMPTS_MAX = 3;
+    static final int ATTEMPTS_MAX = 30;
 
     /** Deleted groups count as kept until they are marked. So a quiet node trims a large heap every two minutes in any case. */
-    static final int CHECKS_PER_SURVEY = 24;
+    static final int CHECKS_PER_SURVEY = 240;
+
+    /** Long enough for G1 to begin and end a periodic collection. */
+    static final int SURVEY_CHECKS = 10;
 
     private final long initialBytes;
     private Map<Long, Long> allocatedByThread = Map.of();
     private long previousCommitted;
     private long previousKept;
-    private int busyChecks;
+
+    /** The allocations beyond the quiet rate: a leaky bucket. It starts full, because clients are waiting for a node that starts. */
+    private long excessBytes = EXCESS_MAX;
+
     private int attempts;
     private long checks;
 
@@ -78,7 +89,7 @@ public final class HeapSizer {
         OwnerThread thread = new OwnerThread("heap-sizer");
         adjustableJvm().ifPresent(jvm -> {
             HeapSizer sizer = new HeapSizer(heap().getInit());
-            Setting.KEEP.applyTo(jvm);
+            Setting.withRoom(keptBytes()).applyTo(jvm);
             thread.every(
                     CHECK_MILLIS,
                     () -> sizer.check(sizer.newlyAllocatedBytes(), keptBytes(), heap().getCommitted())
@@ -106,16 +117,18 @@ public final class HeapSizer {
      * @param keptBytes the objects that have survived a collection
      */
     Setting check(long allocatedBytes, long keptBytes, long committedBytes) {
-        busyChecks = allocatedBytes > BUSY_BYTES ? busyChecks + 1 : 0;
-        if (busyChecks > 0 || committedBytes < previousCommitted || keptBytes < previousKept - SLACK_BYTES) {
+        excessBytes = Math.max(0, Math.min(EXCESS_MAX, excessBytes + allocatedBytes - QUIET_BYTES));
+        boolean isBusy = excessBytes > BUSY_BYTES;
+        if (isBusy || committedBytes < previousCommitted || keptBytes < previousKept - SLACK_BYTES) {
             attempts = 0;
         }
         previousCommitted = committedBytes;
         previousKept = keptBytes;
-        if (busyChecks > 0) {
-            return busyChecks < BUSY_CHECKS_MIN ? Setting.KEEP : Setting.withRoom(keptBytes);
+        if (isBusy) {
+            return Setting.withRoom(keptBytes);
         }
-        boolean surveys = ++checks % CHECKS_PER_SURVEY == 0 && committedBytes > initialBytes + 2 * SLACK_BYTES;
+        boolean surveys =
+                checks++ % CHECKS_PER_SURVEY < SURVEY_CHECKS && committedBytes > initialBytes + 2 * SLACK_BYTES;
         boolean isLarge = committedBytes > Math.max(initialBytes, keptBytes * 4 / 3) + SLACK_BYTES;
         if (surveys || (isLarge && attempts < ATTEMPTS_MAX)) {
             attempts++;

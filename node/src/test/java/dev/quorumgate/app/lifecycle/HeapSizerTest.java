@@ -5,25 +5,53 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.app.lifecycle.HeapSizer.Setting;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a heap grows under a lasting load and shrinks after it, and a quiet node hardly collects. */
+/** Goal: a burst gets its heap at once and returns it afterwards, and a quiet node hardly collects. */
 class HeapSizerTest {
-    private static final long QUIET = 5;
-    private static final long BUSY = 200;
+    private static final long QUIET = 0;
+    private static final long BUSY = 25;
+    private static final Setting ROOM = new Setting(80, 85, 0);
 
     private final HeapSizer sizer = new HeapSizer(24 << 20);
 
+    @BeforeEach
+    void becomeIdle() {
+        checks(HeapSizer.HOLD_CHECKS + HeapSizer.SURVEY_CHECKS, QUIET, 20, 24);
+    }
+
     @Test
-    void onlyALastingLoadGetsRoom() {
-        assertThat(checks(4, BUSY, 40, 60))
-                .containsExactly(Setting.KEEP, Setting.KEEP, Setting.KEEP, new Setting(80, 85, 0));
+    void aStartingNodeHasRoom() {
+        assertThat(new HeapSizer(24 << 20).check(0, 40 << 20, 60 << 20)).isEqualTo(ROOM);
+    }
+
+    @Test
+    void aLightLoadWithScrapesGetsNoRoom() {
+        for (int scrape = 0; scrape < 20; scrape++) {
+            assertThat(checks(1, 15, 40, 50)).containsOnly(Setting.KEEP);
+            assertThat(checks(9, 2, 40, 50)).containsOnly(Setting.KEEP);
+        }
+    }
+
+    @Test
+    void theRoomIsReturnedSoonAfterAnyLoad() {
+        checks(10_000, BUSY, 40, 200);
+
+        assertThat(checks(HeapSizer.HOLD_CHECKS - 1, QUIET, 40, 200)).containsOnly(ROOM);
+        assertThat(checks(1, QUIET, 40, 200)).containsExactly(Setting.TRIM);
+    }
+
+    @Test
+    void aBurstGetsRoomAtOnce() {
+        assertThat(checks(1, BUSY, 40, 60)).containsExactly(ROOM);
         assertThat(checks(1, BUSY, 2000, 2400)).containsExactly(new Setting(10, 70, 0));
     }
 
     @Test
     void aLargeHeapIsTrimmedAsLongAsItShrinks() {
-        assertThat(checks(4, QUIET, 30, 300)).containsExactly(Setting.TRIM, Setting.TRIM, Setting.TRIM, Setting.KEEP);
+        assertThat(checks(HeapSizer.ATTEMPTS_MAX, QUIET, 30, 300)).containsOnly(Setting.TRIM);
+        assertThat(checks(1, QUIET, 30, 300)).containsExactly(Setting.KEEP);
         assertThat(checks(1, QUIET, 30, 200)).containsExactly(Setting.TRIM);
         assertThat(checks(100, QUIET, 30, 50)).containsOnly(Setting.KEEP);
     }
@@ -32,12 +60,12 @@ class HeapSizerTest {
     void aHeapThatSeemsFullIsMarkedNowAndThen() {
         assertThat(checks(2 * HeapSizer.CHECKS_PER_SURVEY, QUIET, 900, 1000))
                 .filteredOn(Setting.TRIM::equals)
-                .hasSize(2);
+                .hasSize(2 * HeapSizer.SURVEY_CHECKS);
     }
 
     @Test
     void trimmingResumesWhenGroupsAreGone() {
-        assertThat(checks(4, QUIET, 600, 1000)).endsWith(Setting.KEEP);
+        assertThat(checks(HeapSizer.ATTEMPTS_MAX + 1, QUIET, 600, 1000)).endsWith(Setting.KEEP);
         assertThat(checks(1, QUIET, 100, 1000)).containsExactly(Setting.TRIM);
     }
 
@@ -52,7 +80,10 @@ class HeapSizerTest {
 
     @Test
     void theSizeThatTheOperatorChoseIsKept() {
-        assertThat(new HeapSizer(512 << 20).check(0, 30 << 20, 512 << 20)).isEqualTo(Setting.KEEP);
+        HeapSizer chosen = new HeapSizer(512 << 20);
+
+        assertThat(Stream.generate(() -> chosen.check(0, 30 << 20, 512 << 20)).limit(500))
+                .doesNotContain(Setting.TRIM);
     }
 
     private List<Setting> checks(int count, long allocatedMib, long keptMib, long committedMib) {
