@@ -19,9 +19,8 @@ apply_profile() {
   jvm+=("-Dquorumgate.profile=$profile")
   collector=(-XX:+UseG1GC)
   case $profile in
-    burst)
-      # The interpreter would take half of a burst. So compile sooner, and with more of a busy machine.
-      jvm+=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:CICompilerCount=4)
+    burst)      # Compile early, on more threads. Keep the code, which the collections of an idle node would evict.
+      jvm+=(-XX:{TieredStopAtLevel=1,CompileThresholdScaling=0.2,CICompilerCount=4,ReservedCodeCacheSize=200m,NmethodSweepActivity=0})
       ;;
     throughput)
       # The full rate comes sooner if the optimizing compiler inlines less, gets more of a busy machine, and goes on when much is waiting.
