@@ -44,8 +44,6 @@ public final class EntryAppender implements AutoCloseable {
     /** Four entries of the largest size are within Ratis's limit for pending writes. */
     static final int IN_FLIGHT_MAX = 4;
 
-    private static final Duration LINGER_PER_BATCH = Duration.ofMillis(5);
-
     private static final ProposeResult NOT_LEADING = new ProposeResult.NotAppended("the leader has changed");
     private static final ProposeResult FORGOTTEN = new ProposeResult.Unknown("the leader no longer has the result");
 
@@ -60,7 +58,7 @@ public final class EntryAppender implements AutoCloseable {
     /** Only this thread uses the fields below. */
     private final OwnerThread thread = new OwnerThread("propose");
 
-    private final Linger linger = new Linger(LINGER_PER_BATCH, System::nanoTime, thread::later);
+    private final Linger linger = new Linger(System::nanoTime, thread::later);
     private final Deque<Attempt> waiting = new ArrayDeque<>();
 
     /** The batches of this term that wait, are under way, or ended with an unknown result. */
@@ -70,7 +68,7 @@ public final class EntryAppender implements AutoCloseable {
     private long lastCallId;
     private int inFlight;
 
-    private record Attempt(Proposal batch, Moment arrived, CompletableFuture<ProposeResult> result) {}
+    private record Attempt(Proposal batch, int commands, Moment arrived, CompletableFuture<ProposeResult> result) {}
 
     /**
      * @param checks {@link LeaderChecks#refusal}
@@ -129,7 +127,7 @@ public final class EntryAppender implements AutoCloseable {
         }
         Attempt attempt = attempts.get(batch.id());
         if (attempt == null) {
-            attempt = new Attempt(batch, arrived, new CompletableFuture<>());
+            attempt = new Attempt(batch, CommandCodec.countCommands(batch.entry()), arrived, new CompletableFuture<>());
             attempts.put(batch.id(), attempt);
             waiting.add(attempt);
             appendMore();
@@ -165,18 +163,16 @@ public final class EntryAppender implements AutoCloseable {
         refuseOverdue();
         while (checkLeadership() && !waiting.isEmpty() && inFlight < IN_FLIGHT_MAX) {
             boolean isShared = sharing.getAsBoolean();
-            if (isShared
-                    && !isLarge(waiting.getLast().batch)
-                    && linger.holds(waiting.size(), inFlight, this::appendMore)) {
+            if (isShared && !isLarge(waiting.getLast()) && linger.holds(waiting.size(), inFlight, this::appendMore)) {
                 return;
             }
             appendEntry(nextBatches(isShared ? CommandQueue.BATCH_BYTES_MAX : 0));
         }
     }
 
-    private static boolean isLarge(Proposal batch) {
-        return batch.unpackedBytes() > CommandQueue.BATCH_BYTES_MAX / 2
-                || CommandCodec.countCommands(batch.entry()) >= Linger.ENOUGH_COMMANDS;
+    private static boolean isLarge(Attempt attempt) {
+        return attempt.batch.unpackedBytes() > CommandQueue.BATCH_BYTES_MAX / 2
+                || attempt.commands >= Linger.ENOUGH_COMMANDS;
     }
 
     /** Takes the first batch, and those behind it that fit. */
@@ -214,7 +210,8 @@ public final class EntryAppender implements AutoCloseable {
         if (appendedIn == term) {
             inFlight--;
         }
-        linger.ended(batches.size(), waiting.size());
+        linger.ended(
+                batches.size(), batches.stream().mapToInt(Attempt::commands).sum(), waiting.size());
         for (Attempt attempt : batches) {
             end(
                     attempt,

@@ -13,12 +13,14 @@ final class Linger {
     /** After this time, a batch leaves although the previous one is still under way. That helps with slow disks and networks. */
     static final Duration OVERLAP_AFTER = Duration.ofMillis(50);
 
-    static final Duration WAIT_MAX = Duration.ofMillis(10);
+    /** A saturated node needs about this long to respond to a client and to parse its next push. */
+    static final Duration WAIT_PER_COMMAND = Duration.ofMillis(1);
+
+    static final Duration WAIT_MAX = Duration.ofMillis(50);
 
     /** A batch with this number of commands is worth an entry of its own, and does not wait for more. */
     static final int ENOUGH_COMMANDS = 24;
 
-    private final long nanosEach;
     private final LongSupplier nanoTime;
     private final BiConsumer<Duration, Runnable> timer;
     private int expected;
@@ -26,12 +28,9 @@ final class Linger {
     private long sentAt;
     private long timerAt;
 
-    /**
-     * @param each how long to wait for each item of the previous batch
-     * @param timer runs an action on the same thread after a delay
-     */
-    Linger(Duration each, LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
-        this.nanosEach = each.toNanos();
+    /** @param timer runs an action on the same thread after a delay */
+    Linger(LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
+
         this.nanoTime = nanoTime;
         this.timer = timer;
         this.timerAt = nanoTime.getAsLong();
@@ -43,10 +42,10 @@ final class Linger {
         sentAt = nanoTime.getAsLong();
     }
 
-    /** Records that a batch of {@code count} items has ended, while others were waiting. */
-    void ended(int count, int waiting) {
+    /** Records that a batch of {@code count} items, which held these commands, has ended while other items were waiting. */
+    void ended(int count, int commands, int waiting) {
         expected = waiting + count;
-        expectedUntil = nanoTime.getAsLong() + Math.min(count * nanosEach, WAIT_MAX.toNanos());
+        expectedUntil = nanoTime.getAsLong() + Math.min(commands * WAIT_PER_COMMAND.toNanos(), WAIT_MAX.toNanos());
     }
 
     /**

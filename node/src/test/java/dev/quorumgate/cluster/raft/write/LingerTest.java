@@ -8,22 +8,22 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LingerTest {
-    private static final Duration EACH = Duration.ofMillis(1);
+    private static final Duration EACH = Linger.WAIT_PER_COMMAND;
     private long now;
     private final List<Duration> timers = new ArrayList<>();
-    private final Linger linger = new Linger(EACH, () -> now, (delay, action) -> timers.add(delay));
+    private final Linger linger = new Linger(() -> now, (delay, action) -> timers.add(delay));
 
     @Test
     void aSingleClientNeverWaits() {
         assertThat(holds(1, 0)).isFalse();
         linger.sent();
-        linger.ended(1, 0);
+        linger.ended(1, 1, 0);
         assertThat(holds(1, 0)).isFalse();
     }
 
     @Test
     void waitsUntilTheClientsOfTheLastBatchAreBack() {
-        linger.ended(3, 1);
+        linger.ended(3, 3, 1);
         assertThat(holds(1, 0)).isTrue();
         assertThat(holds(3, 0)).isTrue();
         assertThat(holds(4, 0)).isFalse();
@@ -32,10 +32,19 @@ class LingerTest {
 
     @Test
     void stopsWaitingForClientsThatDoNotReturn() {
-        linger.ended(500, 0);
+        linger.ended(500, 500, 0);
         assertThat(holds(1, 0)).isTrue();
         now += Linger.WAIT_MAX.toNanos();
         assertThat(holds(1, 0)).isFalse();
+    }
+
+    @Test
+    void theLeaderWaitsLongerForLargerBatches() {
+        linger.ended(3, 40, 0);
+
+        assertThat(holds(2, 0)).isTrue();
+        assertThat(holds(3, 0)).isFalse();
+        assertThat(timers).containsExactly(EACH.multipliedBy(40));
     }
 
     @Test
@@ -50,7 +59,7 @@ class LingerTest {
     void aShortWaitDoesNotDependOnALongerTimer() {
         linger.sent();
         assertThat(holds(1, 1)).isTrue();
-        linger.ended(1, 1);
+        linger.ended(1, 1, 1);
         assertThat(holds(1, 0)).isTrue();
         assertThat(timers).containsExactly(Linger.OVERLAP_AFTER, EACH);
     }
