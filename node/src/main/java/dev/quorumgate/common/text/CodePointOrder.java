@@ -12,7 +12,11 @@ public final class CodePointOrder {
 
     private CodePointOrder() {}
 
+    @SuppressWarnings("ReferenceEquality") // the series of a push share their equal strings
     public static int compare(String a, String b) {
+        if (a == b) {
+            return 0;
+        }
         int common = Math.min(a.length(), b.length());
         for (int i = 0; i < common; i++) {
             char x = a.charAt(i);

@@ -83,10 +83,10 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
             node = branch.child(taken);
         }
         if (node instanceof Leaf<K, V> leaf) {
-            for (int position = 0; position < leaf.size(); position++) {
-                if (order.compare(leaf.key(position), from) >= 0) {
-                    return leaf.key(position);
-                }
+            int found = leaf.position(from, order);
+            int position = found < 0 ? -1 - found : found;
+            if (position < leaf.size()) {
+                return leaf.key(position);
             }
         }
         return above;

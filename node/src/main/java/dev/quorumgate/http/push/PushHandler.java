@@ -70,7 +70,7 @@ public final class PushHandler {
                 Requests.path(ctx),
                 GroupingKeyPath.PUSH_BASE,
                 service.settings().names());
-        if (OtlpAnswer.encodingOf(ctx).isPresent() && key.labels().contains(OF_OTLP)) {
+        if (key.labels().contains(OF_OTLP) && OtlpAnswer.encodingOf(ctx).isPresent()) {
             throw new RequestException(
                     Reason.MALFORMED,
                     "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT is the address of the gateway alone, and OTEL_SERVICE_NAME sets the job");

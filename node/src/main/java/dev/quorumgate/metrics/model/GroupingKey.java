@@ -121,6 +121,15 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return labels.stream().map(Label::name).toList();
     }
 
+    /** Returns whether both keys have the same label names. */
+    public boolean hasNamesOf(GroupingKey other) {
+        boolean isSame = labels.size() == other.labels.size();
+        for (int i = 0; isSame && i < labels.size(); i++) {
+            isSame = labels.get(i).name().equals(other.labels.get(i).name());
+        }
+        return isSame;
+    }
+
     /**
      * Returns the keys that this one can mean, itself first, because an empty value can mean an absent label. Series of a group
      * without an instance have {@code instance=""}, so the key without that label comes before the one without any empty label.

@@ -91,7 +91,8 @@ public final class PushBody {
      */
     public List<PushedFamily> parse(String contentType, NameRules rules, LongConsumer memory)
             throws MalformedPushException {
-        Optional<MediaType> type = MediaType.parse(contentType);
+        // The parameters of the usual type decide nothing.
+        Optional<MediaType> type = contentType.startsWith("text/") ? Optional.empty() : MediaType.parse(contentType);
         try {
             return parse(type, rules, ParserMemory.forBody(length, memory));
         } catch (MalformedPushException e) {

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -65,7 +64,7 @@ public final class ExportCommands {
     }
 
     private ExportedFamily withFreeName(ExportedFamily family) {
-        checks.checkNames(family.metadata(), Map.of());
+        checks.checkNames(family.metadata(), other -> null);
         return checks.takeMistakes().isPresent()
                         || TimeFamilies.reserves(family.metadata().name())
                 ? new ExportedFamily(FreeNames.renamed(family.metadata()), family.temporality(), family.points())

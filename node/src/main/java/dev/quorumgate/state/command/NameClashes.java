@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  * histograms, because they are exposed in the same way.
  */
 public final class NameClashes {
+    private static final String COUNT = "_count";
+    private static final String SUM = "_sum";
     private static final String BUCKET = "_bucket";
-    private static final List<String> SUFFIXES = List.of("_count", "_sum", BUCKET);
+    private static final List<String> SUFFIXES = List.of(COUNT, SUM, BUCKET);
 
     private NameClashes() {}
 
@@ -72,12 +74,7 @@ public final class NameClashes {
     }
 
     private static boolean hasSuffix(String name) {
-        for (String suffix : SUFFIXES) {
-            if (name.endsWith(suffix)) {
-                return true;
-            }
-        }
-        return false;
+        return name.endsWith(COUNT) || name.endsWith(SUM) || name.endsWith(BUCKET);
     }
 
     private static boolean exposes(MetricType type, String suffix) {

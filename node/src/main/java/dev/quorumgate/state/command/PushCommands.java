@@ -10,11 +10,14 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the command for a push. The node that received the push decides here everything that depends on the push alone, and
@@ -38,12 +41,15 @@ public final class PushCommands {
     /** The stored labels of a metric that was pushed without any. */
     private final List<Label> groupingLabels;
 
+    private final boolean keyHasInstance;
+
     private PushCommands(GroupingKey key, Command.Scope scope, PushRules rules, String source) {
         this.key = key;
         this.scope = scope;
         this.rules = rules;
         this.source = source;
         this.groupingLabels = TimeFamilies.labels(key);
+        this.keyHasInstance = groupingLabels.size() == key.labels().size();
     }
 
     /**
@@ -106,9 +112,10 @@ public final class PushCommands {
             }
         }
         families.sort((a, b) -> CodePointOrder.compare(a.name(), b.name()));
+        Function<String, @Nullable MetricType> typeOf = types::get;
         for (MetricFamily family : families) {
             if (family.metricCount() > 0) {
-                checkNames(family.metadata(), types);
+                checkNames(family.metadata(), typeOf);
             }
         }
         if (!mistakes.isEmpty()) {
@@ -140,7 +147,7 @@ public final class PushCommands {
         metrics.sort(PushedMetric.EXPOSITION_ORDER);
         for (int i = 0; i < metrics.size(); i++) {
             PushedMetric metric = metrics.get(i);
-            if (i > 0 && metric.labels().equals(metrics.get(i - 1).labels())) {
+            if (i > 0 && PushedMetric.EXPOSITION_ORDER.compare(metric, metrics.get(i - 1)) == 0) {
                 mistakes.add(() -> describe(family, metric.labels())
                         + " was collected before with the same name and label values: this push contains it twice, as "
                         + pushedTwice(family, metric.labels()));
@@ -170,21 +177,23 @@ public final class PushCommands {
         if (pushed.isEmpty()) {
             return groupingLabels;
         }
-        List<Label> sorted = new ArrayList<>(pushed);
-        sorted.sort(Label.BY_NAME); // keeps the order of labels with the same name
-        List<Label> labels = new ArrayList<>(pushed.size() + key.labels().size() + 1);
+        Label[] sorted = pushed.toArray(new Label[0]);
+        Arrays.sort(sorted, Label.BY_NAME); // keeps the order of labels with the same name
+        List<Label> labels = new ArrayList<>(sorted.length + groupingLabels.size());
         int next = 0;
         for (Label grouping : key.labels()) {
-            while (next < sorted.size() && Label.BY_NAME.compare(sorted.get(next), grouping) < 0) {
-                labels.add(sorted.get(next++));
+            while (next < sorted.length && Label.BY_NAME.compare(sorted[next], grouping) < 0) {
+                labels.add(sorted[next++]);
             }
             labels.add(grouping);
-            if (next < sorted.size() && Label.BY_NAME.compare(sorted.get(next), grouping) == 0) {
+            if (next < sorted.length && sorted[next].name().equals(grouping.name())) {
                 next++;
             }
         }
-        labels.addAll(sorted.subList(next, sorted.size()));
-        return TimeFamilies.withInstance(labels);
+        while (next < sorted.length) {
+            labels.add(sorted[next++]);
+        }
+        return keyHasInstance ? labels : TimeFamilies.withInstance(labels);
     }
 
     private void checkMetric(PushedFamily family, PushedMetric metric) {
@@ -215,9 +224,9 @@ public final class PushCommands {
         return "collected metric \"" + family.name() + "\" " + Label.format(labels);
     }
 
-    void checkNames(FamilyMetadata family, Map<String, MetricType> types) {
+    void checkNames(FamilyMetadata family, Function<String, @Nullable MetricType> types) {
         String name = family.name();
-        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types::get)) {
+        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types)) {
             // Each collision is visible from both sides. It is reported from the side that the Pushgateway meets
             // second.
             if (CodePointOrder.compare(other.name(), name) < 0) {
@@ -231,13 +240,13 @@ public final class PushCommands {
         if (!rules.checked()) {
             return;
         }
-        Optional<MetricType> own = ReservedFamilies.typeOf(name);
-        if (own.isPresent() && !own.get().fits(family.type())) {
+        MetricType own = ReservedFamilies.typeOf(name);
+        if (own != null && !own.fits(family.type())) {
             mistakes.add(() -> "gathered metric family " + name + " has type "
-                    + family.type().name() + " but should have " + own.get().name()
+                    + family.type().name() + " but should have " + own.name()
                     + ": the gateway exposes a metric of this name itself");
         }
-        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), ReservedFamilies.types()::get)) {
+        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), ReservedFamilies::typeOf)) {
             mistakes.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type())
                     + ": the gateway exposes it itself");
         }

@@ -6,7 +6,7 @@ import static dev.quorumgate.metrics.model.MetricType.SUMMARY;
 
 import dev.quorumgate.metrics.model.MetricType;
 import java.util.Map;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Families that the Pushgateway exposes about itself. As there, a checked push can have them only with the same type. This is a
@@ -51,11 +51,8 @@ public final class ReservedFamilies {
         return !((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == ':');
     }
 
-    public static Optional<MetricType> typeOf(String name) {
-        return Optional.ofNullable(TYPES.get(name));
-    }
-
-    static Map<String, MetricType> types() {
-        return TYPES;
+    /** Returns the type of the gateway's own family with this name; null if it has none. */
+    public static @Nullable MetricType typeOf(String name) {
+        return TYPES.get(name);
     }
 }

@@ -26,12 +26,22 @@ public final class PushTransaction {
     private final Command.Push push;
     private final long sequence;
 
+    /** An import keeps its time, so that alerts on old pushes still fire. */
+    private final long pushedAtNanos;
+
+    /** Of the last failure in the gateway that the group is imported from; 0 if there was none. */
+    private final long failedAtNanos;
+
     /** @param sequence sequence number of the push */
     public PushTransaction(EntryContext entry, Command.Push push, long sequence) {
         this.entry = entry;
         this.delta = entry.groups();
         this.push = push;
         this.sequence = sequence;
+        Command.Times imported =
+                push.imported().isEmpty() ? null : push.imported().get().notAfter(entry.timeNanos());
+        this.pushedAtNanos = imported == null ? entry.timeNanos() : imported.pushedAtNanos();
+        this.failedAtNanos = imported == null ? 0 : imported.failedAtNanos();
     }
 
     /** Applies the push. If it is refused, the delta is the same as before. */
@@ -40,7 +50,7 @@ public final class PushTransaction {
         for (MetricFamily family : push.families()) {
             if (family.metricCount() > 0) {
                 entry.work().spendExcused(0, family.byteCount());
-                written.add(new GroupFamily(family, sequence, pushedAtNanos(), delta.renewal()));
+                written.add(new GroupFamily(family, sequence, pushedAtNanos, delta.renewal()));
             }
         }
         return apply(written);
@@ -75,7 +85,7 @@ public final class PushTransaction {
 
     private void replaceGroup(Group old, List<GroupFamily> written) {
         Group.Builder next = old.toBuilder()
-                .pushed(entry.format().deletesInSteps() ? sequence : 0, pushedAtNanos())
+                .pushed(entry.format().deletesInSteps() ? sequence : 0, pushedAtNanos)
                 .failure(failure(old))
                 .pace(pace(old))
                 .renewed(delta.rules().renewal());
@@ -109,18 +119,9 @@ public final class PushTransaction {
                 : others.stream().filter(name -> !RunFamilies.has(name)).toList();
     }
 
-    /** Returns the time of the push. An import keeps its time, so that alerts on old pushes still fire. */
-    private long pushedAtNanos() {
-        return push.imported()
-                .map(times -> times.notAfter(entry.timeNanos()).pushedAtNanos())
-                .orElse(entry.timeNanos());
-    }
-
     /** Returns the last failure of the group, here or in the gateway that it is imported from. */
     private Group.Failure failure(Group old) {
-        long failedAtNanos = push.imported()
-                .map(times -> times.notAfter(entry.timeNanos()).failedAtNanos())
-                .orElse(0L);
+
         return old.failure().timeNanos() >= failedAtNanos
                         || (!entry.format().tracksImports() && delta.group(old.key()) != null)
                 ? old.failure()

@@ -40,7 +40,7 @@ final class MixedJobs {
     }
 
     private static int differences(@Nullable GroupingKey a, @Nullable GroupingKey b) {
-        return a != null && b != null && a.job().equals(b.job()) && !a.names().equals(b.names()) ? 1 : 0;
+        return a != null && b != null && !a.hasNamesOf(b) && a.job().equals(b.job()) ? 1 : 0;
     }
 
     private MixedJobs changed(String job, int change) {

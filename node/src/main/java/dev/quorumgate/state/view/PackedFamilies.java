@@ -142,8 +142,9 @@ public final class PackedFamilies extends GroupFamilies {
     }
 
     private int positionOf(String name) {
+        int hash = name.hashCode(); // the names of a group often differ only at their ends
         for (int i = 0; i < metadata.length; i++) {
-            if (metadata[i].name().equals(name)) {
+            if (metadata[i].name().hashCode() == hash && metadata[i].name().equals(name)) {
                 return i;
             }
         }

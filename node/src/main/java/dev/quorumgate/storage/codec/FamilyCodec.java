@@ -2,6 +2,7 @@ package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import dev.quorumgate.metrics.model.BytesCache;
@@ -10,7 +11,9 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.proto.log.Family;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the {@code Family} messages of the log. */
 final class FamilyCodec {
@@ -22,15 +25,42 @@ final class FamilyCodec {
 
     private FamilyCodec() {}
 
+    /** Returns the same bytes as the generated builder, which passes over each text twice. */
     static ByteString encode(MetricFamily family) {
         FamilyMetadata metadata = family.metadata();
-        Family.Builder fields = Family.newBuilder()
-                .setName(metadata.name())
-                .setType(metadata.type().number())
-                .setMetrics(UnsafeByteOperations.unsafeWrap(family.metrics()));
-        metadata.help().ifPresent(fields::setHelp);
-        metadata.unit().ifPresent(fields::setUnit);
-        return fields.build().toByteString();
+        int type = metadata.type().number();
+        byte[] name = metadata.name().getBytes(StandardCharsets.UTF_8);
+        byte[] help = utf8(metadata.help());
+        byte[] unit = utf8(metadata.unit());
+        byte[] metrics = family.metricCount() == 0 ? null : family.metrics();
+        int size = sizeOf(Family.NAME_FIELD_NUMBER, name)
+                + (type == 0 ? 0 : CodedOutputStream.computeUInt32Size(Family.TYPE_FIELD_NUMBER, type))
+                + sizeOf(Family.HELP_FIELD_NUMBER, help)
+                + sizeOf(Family.UNIT_FIELD_NUMBER, unit)
+                + sizeOf(Family.METRICS_FIELD_NUMBER, metrics);
+        return UnsafeByteOperations.unsafeWrap(WireBytes.of(size, out -> {
+            write(out, Family.NAME_FIELD_NUMBER, name);
+            if (type != 0) {
+                out.writeUInt32(Family.TYPE_FIELD_NUMBER, type);
+            }
+            write(out, Family.HELP_FIELD_NUMBER, help);
+            write(out, Family.UNIT_FIELD_NUMBER, unit);
+            write(out, Family.METRICS_FIELD_NUMBER, metrics);
+        }));
+    }
+
+    private static byte @Nullable [] utf8(Optional<String> text) {
+        return text.isEmpty() ? null : text.get().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static int sizeOf(int field, byte @Nullable [] value) {
+        return value == null ? 0 : CodedOutputStream.computeByteArraySize(field, value);
+    }
+
+    private static void write(CodedOutputStream out, int field, byte @Nullable [] value) throws IOException {
+        if (value != null) {
+            out.writeByteArray(field, value);
+        }
     }
 
     /**
