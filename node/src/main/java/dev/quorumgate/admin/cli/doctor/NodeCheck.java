@@ -61,6 +61,7 @@ final class NodeCheck {
         check.disk();
         check.memory();
         check.java();
+        check.timeZones();
         check.files();
         check.certificates();
     }
@@ -176,6 +177,20 @@ final class NodeCheck {
                     "if the package was copied without the times of its files, unpack it again or run 'quorumgate prepare';"
                             + " otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
         }
+    }
+
+    private void timeZones() {
+        List<String> zones = reply.getScheduleZonesList();
+        if (zones.isEmpty() || reply.getSystemTzdataVersion().compareTo(reply.getJavaTzdataVersion()) <= 0) {
+            return;
+        }
+        findings.warning(
+                "time zones",
+                name,
+                "its Java has time zone data " + reply.getJavaTzdataVersion() + ", but its system has "
+                        + reply.getSystemTzdataVersion() + "; schedules may be off in " + String.join(", ", zones),
+                "install a package that was built with a newer JDK, or set QUORUMGATE_JAVA_HOME to an up-to-date Java;"
+                        + " then restart the node");
     }
 
     private void files() {

@@ -68,6 +68,24 @@ class NodeCheckTest {
         assertThat(findings.all()).anyMatch(each -> each.advice().startsWith(advice));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2026c, 1, true",
+        "2027a, 1, true",
+        "2027a, 0, false",
+        "2026b, 1, false",
+        "2025c, 1, false",
+        "'', 1, false"
+    })
+    void warnsOfStaleTimeZoneDataOnlyIfAScheduleNeedsIt(String system, int zones, boolean warns) {
+        DiagnoseReply.Builder reply = healthy()
+                .setJavaTzdataVersion("2026b")
+                .setSystemTzdataVersion(system)
+                .addAllScheduleZones(List.of("America/Vancouver").subList(0, zones));
+
+        assertThat(check(reply).contains("WARNING time zones")).isEqualTo(warns);
+    }
+
     private static Arguments trouble(String finding, Consumer<DiagnoseReply.Builder> trouble) {
         return Arguments.of(finding, trouble);
     }
