@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with the launcher
-# Makes and finds the caches of the JVM. A cache has the classes as they are once loaded, and with Java 25 also which methods get hot.
+# Makes and finds the caches of the JVM: loaded classes, and with Java 25 also method profiles.
 
 # Prints the given options that change the layout of objects, because a cache fits only one layout. ZGC and heaps from 32 GiB
 # have no compressed pointers.
@@ -8,8 +8,8 @@ layout() {
   [[ $given != *-XX:* ]] || grep -oE -e '-XX:(\+UseZGC|-UseCompressedOops|-UseCompactObjectHeaders)' <<<"$given" || true
 }
 
-# Sets $archive to where the cache for a kind of start is, or may be made: beside the program, or where systemd lets a service keep
-# such files. The JVM rejects a cache if a jar has another time, as after "cp -r". The name for commands has that time, so they make a
+# Sets $archive to where the cache for a kind of start is, or may be made.
+# The JVM rejects a cache if a jar has another time, as after "cp -r". The name for commands has that time, so they make a
 # new cache. The name for nodes has the checksum of the jar, so they pass on the old one, and "doctor" can say that it is rejected.
 # Fails if the user has decided on caches, because Java 25 does not start with one of these options and a cache of ours.
 find_archive() {
@@ -23,7 +23,8 @@ find_archive() {
   else
     name=cli-$name-$(stat -c %s-%Y "$jar" 2>/dev/null || stat -f %z-%m "$jar")
   fi
-  for folder in "$home" ${CACHE_DIRECTORY:+"$CACHE_DIRECTORY"}; do
+  [[ -d $home/cache ]] || mkdir -m 755 "$home/cache" 2>/dev/null || true
+  for folder in "$home/cache" ${CACHE_DIRECTORY:+"$CACHE_DIRECTORY"}; do
     archive=$folder/${name// /-}
     [[ ! -r $archive && ! -w $folder ]] || return 0
   done
@@ -67,7 +68,7 @@ train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # SECO
 # for the memory that a node's cache takes.
 prepare() {
   options verb
-  find_archive verb || die "cannot make a cache: $home must be writable, and the options of the JVM must name no other cache"
+  find_archive verb || die "cannot make a cache: $home/cache must be writable, and the options of the JVM must name no other cache"
   [[ -w ${archive%/*} ]] || { say "the caches in $home are kept, because it is not writable"; return 0; }
   say "preparing fast starts of commands"
   train_verb || die "$failure"

@@ -14,7 +14,7 @@ version_of() {
       fi
     done <"$release"
   fi
-  text=$("$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\)[."].*/\1/p; s/.* version "\([0-9]*\)".*/\1/p' | head -n 1) || true
+  text=$("$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\)[."].*/\1/p' | head -n 1) || true
   printf '%s' "${text:-0}"
 }
 
@@ -26,12 +26,14 @@ use_java_of() { # VARIABLE
 
 # JAVA_HOME is often set for other programs, so it does not replace the Java of a package.
 find_java() {
-  local candidate best='' best_version=0 version
+  local candidate best='' best_version=0 version output
   if [[ -n ${QUORUMGATE_JAVA_HOME:-} ]]; then
     use_java_of QUORUMGATE_JAVA_HOME
     return
   elif [[ -x $home/jre/bin/java ]]; then
     java=$home/jre/bin/java java_version=$(version_of "$home/jre/bin/java")
+    output=$(JDK_JAVA_OPTIONS='' "$java" -fullversion 2>&1) ||
+      die "cannot run the bundled JRE (${output##*$'\n'}); use a package for this system, or set QUORUMGATE_JAVA_HOME"
     return
   elif [[ -n ${JAVA_HOME:-} ]]; then
     use_java_of JAVA_HOME

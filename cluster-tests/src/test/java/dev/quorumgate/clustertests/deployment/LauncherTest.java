@@ -48,6 +48,7 @@ class LauncherTest {
         Files.createDirectories(home.resolve("bin"));
         Files.copy(Build.root().resolve("scripts/launcher"), home.resolve("bin/quorumgate"));
         Files.createSymbolicLink(home.resolve("bin/launcher.d"), Build.root().resolve("scripts/launcher.d"));
+        Files.createFile(home.resolve("quorumgate-node.jar"));
         Path java = Files.createDirectories(parent.resolve("java/bin")).resolve("java");
         assertThat(Files.writeString(java, JAVA).toFile().setExecutable(true)).isTrue();
     }
@@ -167,7 +168,8 @@ class LauncherTest {
         optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "prepare");
 
         for (String variable : List.of("QUORUMGATE_PROFILE=", "QUORUMGATE_PROFILE=throughput")) {
-            assertThat(optionsOnJava25(variable, "serve")).contains("-XX:AOTCache=", "-XX:-AOTAdapterCaching");
+            assertThat(optionsOnJava25(variable, "serve"))
+                    .contains("-XX:AOTCache=" + home + "/cache/", "-XX:-AOTAdapterCaching");
         }
         for (String variable : List.of("QUORUMGATE_CLASS_ARCHIVE=false", "QUORUMGATE_PROFILE=small")) {
             assertThat(optionsOnJava25(variable, "serve")).doesNotContain("AOTCache");
@@ -203,6 +205,51 @@ class LauncherTest {
         assertThat(run(List.of("JAVA_HOME=/nowhere"), parent, "status")).startsWith("own Java");
         assertThat(run(List.of("QUORUMGATE_JAVA_HOME=" + parent.resolve("java")), parent, "status"))
                 .startsWith("storage path");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bin/launcher.d", "quorumgate-node.jar"})
+    void aMissingPartIsReportedInOneLine(String part) throws Exception {
+        Files.delete(home.resolve(part));
+
+        assertThat(failure()).startsWith("quorumgate: cannot read " + home.resolve(part));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"#!/missing/loader\n", "\177ELF\0\0", "#!/bin/sh\necho dl failure; echo old glibc; exit 6\n"})
+    void aBrokenJreIsReportedInOneLine(String program) throws Exception {
+        Path java = Files.createDirectories(home.resolve("jre/bin")).resolve("java");
+        assertThat(Files.writeString(java, program).toFile().setExecutable(true))
+                .isTrue();
+
+        assertThat(failure()).contains("cannot run the bundled JRE", "QUORUMGATE_JAVA_HOME");
+    }
+
+    private String failure() throws Exception {
+        Shell.Result result = Shell.run(
+                List.of("env", "JAVA_HOME=" + parent.resolve("java"), "bash", home + "/bin/quorumgate", "status"));
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.output()).hasLineCount(1);
+        return result.output();
+    }
+
+    @Test
+    void aWorkingLocaleIsKeptButDoesNotSortTheClassPath() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/share/i18n/locales/en_US")), "skipped: the package 'locales' is missing");
+        Shell.require(List.of("localedef", "-i", "en_US", "-f", "UTF-8", parent + "/en_US.UTF-8"));
+        Path lib = Files.createDirectory(home.resolve("lib"));
+        String sorted = Files.createFile(lib.resolve("B.jar")) + ":" + Files.createFile(lib.resolve("a.jar"));
+
+        assertThat(run(List.of("PRINT_PROCESS=yes", "LOCPATH=" + parent, "LC_ALL=en_US.UTF-8"), parent, "serve"))
+                .contains(sorted, "LC_ALL=en_US.UTF-8\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LANG=", "LANG=C", "LC_ALL=C", "LANG=xx_XX.UTF-8", "LC_PAPER=xx_XX.UTF-8"})
+    void anAsciiOrMissingLocaleIsReplaced(String variable) throws Exception {
+        assertThat(run(List.of("PRINT_PROCESS=yes", "LC_ALL=", "LC_CTYPE=", "LANG=C.UTF-8", variable), parent, "serve"))
+                .contains("LC_ALL=C.UTF-8\n");
     }
 
     @Test
@@ -338,9 +385,6 @@ class LauncherTest {
 
     private String optionsOnJava25(String variable, String verb) throws Exception {
         Files.writeString(parent.resolve("java/release"), "JAVA_VERSION=\"25\"\n");
-        if (Files.notExists(home.resolve("quorumgate-node.jar"))) {
-            Files.createFile(home.resolve("quorumgate-node.jar"));
-        }
         return run(List.of("PRINT_OPTIONS=yes", variable), parent, verb);
     }
 

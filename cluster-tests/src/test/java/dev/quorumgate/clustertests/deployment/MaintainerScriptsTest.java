@@ -127,10 +127,10 @@ class MaintainerScriptsTest {
 
     @Test
     void removalStopsTheNodeFirstAndKeepsTheData() throws Exception {
-        Path archive = file("usr/lib/quorumgate/classes-1-2-3");
-        Path shipped = file("usr/lib/quorumgate/classes-4-5-6");
+        Path archive = file("usr/lib/quorumgate/cache/classes-1-2-3");
+        Path shipped = file("usr/lib/quorumgate/cache/classes-4-5-6");
         Files.writeString(
-                programs.resolve("dpkg-query"), "#!/bin/sh\n[ \"$2\" = /usr/lib/quorumgate/classes-4-5-6 ]\n");
+                programs.resolve("dpkg-query"), "#!/bin/sh\n[ \"$2\" = /usr/lib/quorumgate/cache/classes-4-5-6 ]\n");
         assertThat(programs.resolve("dpkg-query").toFile().setExecutable(true)).isTrue();
         Path cache = file("var/cache/quorumgate/classes-1-2-3");
         Path data = file("var/lib/quorumgate/identity");

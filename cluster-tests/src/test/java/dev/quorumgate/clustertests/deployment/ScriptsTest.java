@@ -62,10 +62,13 @@ class ScriptsTest {
     void servesWithAClassArchive(TestRun run) throws Exception {
         // The nodes of later tests would use it.
         run.atEnd(() -> Shell.require(List.of(
-                "bash", "-c", "rm -f \"$0\"/node/target/classes-*", Build.root().toString())));
+                "bash",
+                "-c",
+                "rm -f \"$0\"/node/target/cache/classes-*",
+                Build.root().toString())));
         assertThat(serve(run, "QUORUMGATE_CLASS_ARCHIVE=true"))
                 .noneMatch(line -> line.contains("will take longer") || line.contains("has no effect"));
-        assertThat(Build.root().resolve("node/target")).isDirectoryContaining("glob:**/classes-*");
+        assertThat(Build.root().resolve("node/target/cache")).isDirectoryContaining("glob:**/classes-*");
     }
 
     /** Starts, uses and stops a node as the README does, and returns its log. */
