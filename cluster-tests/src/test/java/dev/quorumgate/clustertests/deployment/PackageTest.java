@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -43,6 +45,26 @@ class PackageTest {
                 Shell.run(List.of("bash", scripts.resolve("package").toString(), "--unchecked"));
 
         assertThat(result.output()).isEqualTo("asked to build\n");
+    }
+
+    @Test
+    void eachLibraryNeedsALicenseText(TestRun run) throws Exception {
+        assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
+        String collect = Build.root().resolve("docker/package/collect-licences").toString();
+        Path texts = run.folder("texts");
+        Path unknown = run.folder("unknown");
+        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(unknown.resolve("new-1.0.jar")))) {
+            jar.putNextEntry(new ZipEntry("org/example/License.class"));
+        }
+
+        Shell.require(List.of(collect, Build.root() + "/node/target/lib", texts.toString()));
+        Shell.Result rejected = Shell.run(List.of(collect, unknown.toString(), texts.toString()));
+
+        assertThat(Folders.filesBelow(texts))
+                .map(file -> file.getFileName().toString())
+                .contains("logback.txt", "EPL-2.0.txt", "re2j.txt", "zstd.txt", "leveldb.txt", "LICENSE.boringssl.txt");
+        assertThat(rejected.exitCode()).isOne();
+        assertThat(rejected.output()).contains("new-1.0.jar has no license text");
     }
 
     @Tag("long")
