@@ -178,6 +178,25 @@
             </configuration>
           </execution>
           <execution>
+            <!-- For PackagedJavaTest and scripts/try-deb. -->
+            <id>jmx-exporter</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.prometheus.jmx</groupId>
+                  <artifactId>jmx_prometheus_javaagent</artifactId>
+                  <version>1.0.1</version>
+                  <destFileName>jmx-exporter.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <id>simpleclient</id>
             <phase>process-test-resources</phase>
             <goals>

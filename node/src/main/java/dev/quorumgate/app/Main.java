@@ -62,6 +62,8 @@ public final class Main {
     static void useSmallNetworkBuffers() {
         for (String copy : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
             System.getProperties().putIfAbsent(copy + ".io.netty.allocator.maxOrder", "6");
+            // Netty's events for its buffers would load the flight recorder, even if nothing is recorded.
+            System.getProperties().putIfAbsent(copy + ".io.netty.jfr.enabled", "false");
         }
     }
 

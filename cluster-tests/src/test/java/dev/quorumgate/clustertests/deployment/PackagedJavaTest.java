@@ -6,45 +6,74 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: the trained cache of a package works in another folder and on an older processor. A node whose JVM rejects it still runs, and
- * {@code doctor} says so.
+ * {@code doctor} says so. The bundled JRE runs the agents that a system JRE runs.
  *
  * <p>Method: one package, built with the newest JDK of the machine. QEMU imitates a processor without AVX.
  */
 @ClusterTest
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+@Tag("long")
 class PackagedJavaTest {
-    @Tag("long")
-    @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void theCacheWorksElsewhereAndANodeLivesWithoutIt(TestRun run) throws Exception {
-        assumeTrue(Shell.has("qemu-x86_64"), "skipped: the program 'qemu-x86_64' is missing");
-        Build.publishNodeJar();
-        Path home = run.folder("another folder");
-        Shell.require(List.of(
-                "bash",
-                "-c",
-                "unset JAVA_HOME; tar -C \"$1\" --strip-components=1 -xzf \"$(\"$0\" --unchecked --output \"$2\")\"",
-                Build.root().resolve("scripts/package").toString(),
-                home.toString(),
-                run.folder("package").toString()));
-        assumeTrue(Files.exists(home.resolve("jre")), "skipped: this machine has no JDK 25");
-        String launcher = home.resolve("bin/quorumgate").toString();
+    private static final String OPTIONS = "QUORUMGATE_JAVA_OPTS=";
+    private static final String WITH_CACHE = "QUORUMGATE_CLASS_ARCHIVE=";
+    private static final String WITHOUT_CACHE = "QUORUMGATE_CLASS_ARCHIVE=false";
 
+    private static Path home;
+    private static String launcher;
+
+    /** The package is below a non-ASCII path. This JVM may be unable to name that, so it uses a link. */
+    @BeforeAll
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    static void unpack(@TempDir Path directory) throws Exception {
+        Build.publishNodeJar();
+        String script = """
+                unset JAVA_HOME; cd "$1"; real=$(printf 'another caf\\303\\251')
+                mkdir "$real"; ln -s "$real" home
+                tar -C home --strip-components=1 -xzf "$("$0" --unchecked --output .)"
+                """;
+        Shell.Result built = Shell.run(
+                List.of("bash", "-ec", script, Build.root() + "/scripts/package", directory.toString()),
+                Duration.ofMinutes(14));
+        assertThat(built.exitCode()).as(built.output()).isZero();
+        home = directory.resolve("home");
+        launcher = home.resolve("bin/quorumgate").toString();
+        assumeTrue(Files.exists(home.resolve("jre")), "skipped: this machine has no JDK 25");
+    }
+
+    @Test
+    void namesTheVendorAndSourceOfItsJre() {
+        assertThat(home.resolve("licences/JRE.txt"))
+                .content()
+                .contains("IMPLEMENTOR=", "JAVA_RUNTIME_VERSION=", "source");
+    }
+
+    @Test
+    void theCachesWorkOnAnOlderProcessor(TestRun run) throws Exception {
+        assumeTrue(Shell.has("qemu-x86_64"), "skipped: the program 'qemu-x86_64' is missing");
         Path emulated = run.folder("emulated");
         Files.copy(home.resolve("jre/release"), emulated.resolve("release"));
         ImitatedMac.program(
@@ -69,20 +98,82 @@ class PackagedJavaTest {
                         launcher,
                         "--version")))
                 .contains("dev.quorumgate.app.Main source: shared objects file");
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"LANG=", "LC_ALL=C", "LANG=xx_XX.UTF-8"})
+    void aNodeUsesItsCacheWithoutAUsableLocale(String locale, TestRun run) throws Exception {
+        assertThat(start(run, locale).cli().run("doctor", "--all").out())
+                .contains("profile burst, with its trained cache");
+    }
+
+    @Test
+    void aNodeRunsWithARejectedCache(TestRun run) throws Exception {
+        run.atEnd(() -> Shell.require(List.of("bash", "-c", "mv \"$0\"/intact \"$0\"/classes-*", home + "/cache")));
+        Shell.require(
+                List.of("bash", "-ec", "cd \"$0\"; cp classes-* intact; truncate -s 1M classes-*", home + "/cache"));
+
+        assertThat(start(run).cli().run("doctor").out()).contains("it has rejected its cache");
+    }
+
+    @Test
+    void doctorWarnsOfStaleTimeZoneData(TestRun run) throws Exception {
+        Path zones = run.folder("zoneinfo");
+        Files.writeString(zones.resolve("tzdata.zi"), "# version 2999a\n");
+        TestCluster cluster = start(run, "TZDIR=" + zones);
+
+        cluster.node("n1").gateway().get("/ping/job/backup?schedule=@daily&timezone=America/Vancouver");
+
+        assertThat(cluster.cli().run("doctor").out()).contains("2999a", "America/Vancouver", "QUORUMGATE_JAVA_HOME");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
+    void runsTheJmxExporter(String cache, TestRun run) throws Exception {
+        String address = "127.0.0.1:" + FreePorts.take();
+        Path config = Files.writeString(run.folder("jmx").resolve("config.yaml"), "rules: [{pattern: '.*'}]\n");
+
+        start(run, cache, OPTIONS + "-javaagent:" + Build.target() + "/jmx-exporter.jar=" + address + ":" + config);
+
+        assertThat(new Gateway(URI.create("http://" + address)).scrape().text())
+                .contains("jmx_scrape_error 0", "java_lang_Memory");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
+    void writesAFlightRecordingAtItsStop(String cache, TestRun run) throws Exception {
+        Path recording = run.folder("jfr").resolve("node.jfr");
+        ClusterNode node = start(run, cache, OPTIONS + "-XX:StartFlightRecording=filename=" + recording)
+                .node("n1");
+
+        assertThat(node.process().stop()).isZero();
+
+        assertThat(Shell.require(
+                        List.of("env", "LC_ALL=C.UTF-8", home + "/jre/bin/jfr", "summary", recording.toString())))
+                .containsPattern("jdk.ExecutionSample +[1-9]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
+    void runsTheDebugAgent(String cache, TestRun run) throws Exception {
+        TestCluster cluster = start(
+                run, cache, OPTIONS + "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0");
+
+        cluster.node("n1").log().awaitSaying("Listening for transport dt_socket");
+    }
+
+    /** Starts a node with only these variables, and pushes to it. */
+    private static TestCluster start(TestRun run, String... variables) throws Exception {
+        List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=/usr/bin:/bin", "JAVA_HOME=/nowhere"));
+        command.addAll(List.of(variables));
+        command.addAll(List.of(launcher, "serve"));
         TestCluster cluster = run.cluster()
                 .nodes(1)
-                .program(temporary -> List.of("env", "JAVA_HOME=/nowhere", launcher, "serve"))
+                .program(temporary -> command)
                 .flagsOfTheProduct()
                 .start();
-        assertThat(cluster.cli().run("doctor", "--all").out()).contains("profile burst, with its trained cache");
-
-        ClusterNode node = cluster.node("n1");
-        assertThat(node.process().stop()).isZero();
-        Shell.require(List.of("bash", "-c", "truncate -s 1M \"$0\"/classes-*", home.toString()));
-        node.start();
-        cluster.awaitAllReady();
-        assertThat(node.gateway().push("/job/any", "m 1\n").status()).isEqualTo(200);
-        assertThat(cluster.cli().run("doctor").out()).contains("it has rejected its cache");
+        assertThat(cluster.node("n1").gateway().push("/job/any", "m 1\n").status())
+                .isEqualTo(200);
+        return cluster;
     }
 }

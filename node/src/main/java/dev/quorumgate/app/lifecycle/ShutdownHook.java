@@ -9,6 +9,7 @@ import org.slf4j.LoggerFactory;
 /** Stops the node cleanly, whatever asks for it: SIGTERM, Ctrl-C, HTTP or a full disk. */
 public final class ShutdownHook {
     private static final Logger logger = LoggerFactory.getLogger(ShutdownHook.class);
+    private static final long RECORDING_TIMEOUT_MILLIS = 10_000;
 
     private final AtomicReference<@Nullable Request> asked = new AtomicReference<>();
 
@@ -65,7 +66,21 @@ public final class ShutdownHook {
         } finally {
             Logging.end();
         }
+        awaitFlightRecording();
         // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.
         Runtime.getRuntime().halt((request == null ? NodeExitCode.STOPPED : request.code).number());
+    }
+
+    /** The flight recorder writes its file in a hook of its own, which a halt would cut short. */
+    private static void awaitFlightRecording() {
+        try {
+            for (Thread thread : Thread.getAllStackTraces().keySet()) {
+                if (thread.getName().equals("JFR Shutdown Hook")) {
+                    thread.join(RECORDING_TIMEOUT_MILLIS);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
