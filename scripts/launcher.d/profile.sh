@@ -19,7 +19,8 @@ apply_profile() {
   jvm+=("-Dquorumgate.profile=$profile")
   collector=(-XX:+UseG1GC)
   case $profile in
-    burst)      # Compile early, on more threads. Keep the code, which the collections of an idle node would evict.
+    burst)
+      # Compile early, on more threads. Keep the code, which the collections of an idle node would evict.
       jvm+=(-XX:{TieredStopAtLevel=1,CompileThresholdScaling=0.2,CICompilerCount=4,ReservedCodeCacheSize=200m,NmethodSweepActivity=0})
       ;;
     throughput)
