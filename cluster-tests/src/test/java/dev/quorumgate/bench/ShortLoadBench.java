@@ -34,10 +34,15 @@ record ShortLoadBench(Plan plan, List<Setup> setups) {
                 }
             }
             // The turns go on, so that each subject has been idle for the same time.
-            plan.pause(IDLE_SECONDS + LOAD_SECONDS - PERIOD_SECONDS - turnSeconds);
+            plan.pause(IDLE_SECONDS + 2 * LOAD_SECONDS - PERIOD_SECONDS - turnSeconds);
             for (Map.Entry<String, Subject> each : subjects.entrySet()) {
-                plan.pause(turnSeconds);
-                addMemory(table, "%.0f s later".formatted(plan.seconds(IDLE_SECONDS)), each);
+                plan.pause(turnSeconds - LOAD_SECONDS);
+                String later = "after %.0f idle seconds".formatted(plan.seconds(IDLE_SECONDS));
+                addMemory(table, later, each);
+                table.add(
+                        "pushes/s, one load " + later,
+                        each.getKey(),
+                        plan.saturate(each.getValue(), LOAD_SECONDS).perSecond());
             }
             return table;
         }

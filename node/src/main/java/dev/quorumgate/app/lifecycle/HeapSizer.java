@@ -22,16 +22,13 @@ public final class HeapSizer {
     private static final String FREE_MAX = "MaxHeapFreeRatio";
     private static final String FREE_MIN = "MinHeapFreeRatio";
 
-    /** A quiet node allocates less between two checks. More takes some hundred pushes each second. */
-    private static final long QUIET_BYTES = 5L << 20;
+    /** A node is busy if it allocates more at two checks in a row. That takes some hundred pushes each second; a single request is too brief. */
+    private static final long BUSY_BYTES = 5L << 20;
 
-    /** A node with a larger excess is busy. A scrape of a few thousand groups stays below it. */
-    private static final long BUSY_BYTES = 16L << 20;
+    /** Bursts often follow each other, so each busy check keeps the room for this number of further checks. */
+    private static final int HOLD_PER_BUSY_CHECK = 8;
 
-    /** The room is kept for up to 25 idle seconds, because bursts often follow each other. */
-    static final int HOLD_CHECKS = 50;
-
-    private static final long EXCESS_MAX = BUSY_BYTES + HOLD_CHECKS * QUIET_BYTES;
+    static final int HOLD_CHECKS_MAX = 50;
 
     private static final long ROOM_BYTES = 160L << 20;
 
@@ -52,8 +49,10 @@ public final class HeapSizer {
     private long previousCommitted;
     private long previousKept;
 
-    /** The allocations beyond the quiet rate: a leaky bucket. It starts full, because clients are waiting for a node that starts. */
-    private long excessBytes = EXCESS_MAX;
+    /** The checks for which the room is still kept. A starting node has it, because clients may be waiting. */
+    private int holdChecks = HOLD_CHECKS_MAX;
+
+    private long previousAllocated;
 
     private int attempts;
     private long checks;
@@ -117,14 +116,15 @@ public final class HeapSizer {
      * @param keptBytes the objects that have survived a collection
      */
     Setting check(long allocatedBytes, long keptBytes, long committedBytes) {
-        excessBytes = Math.max(0, Math.min(EXCESS_MAX, excessBytes + allocatedBytes - QUIET_BYTES));
-        boolean isBusy = excessBytes > BUSY_BYTES;
+        boolean isBusy = Math.min(previousAllocated, allocatedBytes) > BUSY_BYTES;
+        holdChecks = isBusy ? Math.min(HOLD_CHECKS_MAX, holdChecks + HOLD_PER_BUSY_CHECK) : Math.max(0, holdChecks - 1);
         if (isBusy || committedBytes < previousCommitted || keptBytes < previousKept - SLACK_BYTES) {
             attempts = 0;
         }
+        previousAllocated = allocatedBytes;
         previousCommitted = committedBytes;
         previousKept = keptBytes;
-        if (isBusy) {
+        if (holdChecks > 0) {
             return Setting.withRoom(keptBytes);
         }
         boolean surveys =
