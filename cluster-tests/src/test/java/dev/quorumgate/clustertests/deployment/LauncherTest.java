@@ -49,6 +49,7 @@ class LauncherTest {
         Files.copy(Build.root().resolve("scripts/launcher"), home.resolve("bin/quorumgate"));
         Files.createSymbolicLink(home.resolve("bin/launcher.d"), Build.root().resolve("scripts/launcher.d"));
         Files.createFile(home.resolve("quorumgate-node.jar"));
+        Files.createDirectories(home.resolve("lib"));
         Path java = Files.createDirectories(parent.resolve("java/bin")).resolve("java");
         assertThat(Files.writeString(java, JAVA).toFile().setExecutable(true)).isTrue();
     }
@@ -208,7 +209,7 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bin/launcher.d", "quorumgate-node.jar"})
+    @ValueSource(strings = {"bin/launcher.d", "quorumgate-node.jar", "lib"})
     void aMissingPartIsReportedInOneLine(String part) throws Exception {
         Files.delete(home.resolve(part));
 
@@ -238,7 +239,7 @@ class LauncherTest {
     void aWorkingLocaleIsKeptButDoesNotSortTheClassPath() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/share/i18n/locales/en_US")), "skipped: the package 'locales' is missing");
         Shell.require(List.of("localedef", "-i", "en_US", "-f", "UTF-8", parent + "/en_US.UTF-8"));
-        Path lib = Files.createDirectory(home.resolve("lib"));
+        Path lib = home.resolve("lib");
         String sorted = Files.createFile(lib.resolve("B.jar")) + ":" + Files.createFile(lib.resolve("a.jar"));
 
         assertThat(run(List.of("PRINT_PROCESS=yes", "LOCPATH=" + parent, "LC_ALL=en_US.UTF-8"), parent, "serve"))

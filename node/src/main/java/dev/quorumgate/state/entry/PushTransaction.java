@@ -121,7 +121,6 @@ public final class PushTransaction {
 
     /** Returns the last failure of the group, here or in the gateway that it is imported from. */
     private Group.Failure failure(Group old) {
-
         return old.failure().timeNanos() >= failedAtNanos
                         || (!entry.format().tracksImports() && delta.group(old.key()) != null)
                 ? old.failure()

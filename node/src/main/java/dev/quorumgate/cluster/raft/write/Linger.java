@@ -30,7 +30,6 @@ final class Linger {
 
     /** @param timer runs an action on the same thread after a delay */
     Linger(LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
-
         this.nanoTime = nanoTime;
         this.timer = timer;
         this.timerAt = nanoTime.getAsLong();
