@@ -94,6 +94,10 @@ record GroupFacts(
                 lastSuccess);
     }
 
+    GroupFacts withoutAddress() {
+        return address == 0 ? this : new GroupFacts(policy, stated, 0, isCalm, conditions, metCondition, lastSuccess);
+    }
+
     private static @Nullable GroupFamily familyOf(Group group, FailureCondition condition) {
         GroupFamily plain = group.families().get(condition.metric());
         return plain != null ? plain : group.families().get(condition.distribution());

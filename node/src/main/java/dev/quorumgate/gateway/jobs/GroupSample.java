@@ -6,10 +6,14 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,11 @@ final class GroupSample {
     static final int LATEST_MAX = 100;
     private static final int SILENT_MAX = 1000;
 
+    /** With more kinds, most addresses or scopes may have a single group, and a sample of each kind would be the whole job. */
+    private static final int KINDS_MAX = 100;
+
+    private static final int LATEST_OF_A_SCOPE_MIN = 20;
+
     /** The number of stored groups, and that of the checks that were left out: all of them, and those that may be overdue. */
     record Counts(int stored, int omitted, int omittedSilent) {}
 
@@ -29,12 +38,16 @@ final class GroupSample {
     private final Map<Kind, Alike> byFacts = new HashMap<>();
     private @Nullable Alike previous;
     private int stored;
+    private int scopes;
+    private final Consumer<BiConsumer<Group, GroupFacts>> wholeJob;
+
+    /** The sorted hashes of the address and the scope of each group; null while there are few kinds. */
+    private long @Nullable [] census;
 
     /** Only the latest one-offs of a team or an environment matter, and other groups must not displace them. */
     private record Kind(GroupFacts facts, List<Label> scope, boolean isOneOff) {}
 
     private final class Alike {
-        final int max;
         final Kind kind;
         final List<GroupRuns> latest = new ArrayList<>();
         final FirstFew<GroupRuns> silent = new FirstFew<>(GroupRuns.OLDEST_FIRST, SILENT_MAX);
@@ -44,21 +57,32 @@ final class GroupSample {
 
         Alike(Kind kind) {
             this.kind = kind;
-            this.max = kind.facts.address() == 0 ? checksMax : LATEST_MAX;
+            scopes += kind.scope.isEmpty() ? 0 : 1;
+        }
+
+        int max() {
+            if (kind.facts.address() != 0) {
+                return LATEST_MAX;
+            }
+            return census == null || kind.scope.isEmpty()
+                    ? checksMax
+                    : Math.max(LATEST_OF_A_SCOPE_MIN, checksMax / scopes);
         }
 
         /** Pods come in the order of time, for which a sort now and then is quicker than a heap. */
         void trim() {
-            if (latest.size() > max) {
+            if (latest.size() > max()) {
                 latest.sort(
                         Comparator.<GroupRuns>comparingLong(each -> each.group().lastRunNanos()));
-                latest.subList(0, latest.size() - max).clear();
+                latest.subList(0, latest.size() - max()).clear();
                 droppedBeforeNanos = latest.get(0).group().lastRunNanos();
             }
         }
     }
 
-    GroupSample(Silence silence, int checksMax) {
+    /** @param wholeJob visits all groups of the job once more */
+    GroupSample(Silence silence, int checksMax, Consumer<BiConsumer<Group, GroupFacts>> wholeJob) {
+        this.wholeJob = wholeJob;
         this.checksMax = checksMax;
         this.silence = silence;
     }
@@ -75,25 +99,56 @@ final class GroupSample {
             return;
         }
         JobPolicy policy = facts.policy();
-        long gapNanos = policy.isLearned()
-                ? CheckRuns.DEFAULT_GAP.toNanos()
-                : policy.interval().toNanos() / 2;
-        boolean isOneOff = facts.address() == 0 && !policy.eachGroup() && !GroupRuns.mayHaveRepeated(group, gapNanos);
-        Kind kind = new Kind(facts, isOneOff ? KeyPatterns.scope(group.key()) : List.of(), isOneOff);
+        Kind kind = kindOf(group, facts);
         Alike alike =
                 previous != null && previous.kind.equals(kind) ? previous : byFacts.computeIfAbsent(kind, Alike::new);
         previous = alike;
-        if (facts.address() == 0 && (!isOneOff || policy.isLearned()) && silence.mayBeOverdue(group, policy)) {
+        if (kind.facts.address() == 0
+                && (!kind.isOneOff || policy.isLearned())
+                && silence.mayBeOverdue(group, policy)) {
             alike.silentCount++;
             alike.silent.offer(new GroupRuns(group, presence, facts));
         }
         alike.count++;
         if (group.lastRunNanos() >= alike.droppedBeforeNanos) {
             alike.latest.add(new GroupRuns(group, presence, facts));
-            if (alike.latest.size() == 10 * alike.max) {
+            if (alike.latest.size() >= 10 * alike.max()) {
                 alike.trim();
             }
         }
+    }
+
+    /** The only group of an address is sampled like one without a star, and the only one of a scope like a lasting check. */
+    private Kind kindOf(Group group, GroupFacts facts) {
+        if (facts.address() != 0 && !isKnownToBeUnique(facts.address())) {
+            return new Kind(facts, List.of(), /* isOneOff= */ false);
+        }
+        JobPolicy policy = facts.policy();
+        long gapNanos = policy.isLearned()
+                ? CheckRuns.DEFAULT_GAP.toNanos()
+                : policy.interval().toNanos() / 2;
+        if (!policy.eachGroup() && !GroupRuns.mayHaveRepeated(group, gapNanos)) {
+            List<Label> scope = KeyPatterns.scope(group.key());
+            if (scope.isEmpty() || !isKnownToBeUnique(scope.hashCode())) {
+                return new Kind(facts.withoutAddress(), scope, /* isOneOff= */ true);
+            }
+        }
+        return new Kind(facts.withoutAddress(), List.of(), /* isOneOff= */ false);
+    }
+
+    private boolean isKnownToBeUnique(long hash) {
+        if (byFacts.size() < KINDS_MAX) {
+            return false;
+        }
+        if (census == null) {
+            LongStream.Builder hashes = LongStream.builder();
+            wholeJob.accept((group, facts) -> hashes.add(
+                            facts.address() == 0 ? group.key().hash64() : facts.address())
+                    .add(KeyPatterns.scope(group.key()).hashCode()));
+            census = hashes.build().sorted().toArray();
+        }
+        int at = Arrays.binarySearch(census, hash);
+        return (at == 0 || census[at - 1] != hash) && (at == census.length - 1 || census[at + 1] != hash);
     }
 
     /** Adds the chosen groups to a list, in the order of their keys. */

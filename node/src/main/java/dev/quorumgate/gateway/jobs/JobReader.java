@@ -211,7 +211,11 @@ final class JobReader {
     }
 
     private GroupSample sample(String job, int checksMax, boolean withAllGone) {
-        GroupSample sample = new GroupSample(silence, checksMax);
+        GroupSample sample = new GroupSample(silence, checksMax, action -> {
+            visit(view.byKey(), job, action);
+            visit(view.history().gone().byKey(), job, action);
+            refused(job).forEach(each -> action.accept(each.group(), each.facts()));
+        });
         visit(view.byKey(), job, (group, facts) -> sample.offer(group, GroupRuns.Presence.STORED, facts));
         visit(view.history().gone().byKey(), job, (group, facts) -> {
             GroupRuns gone = new GroupRuns(

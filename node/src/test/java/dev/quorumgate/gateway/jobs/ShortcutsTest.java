@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a glance, a sample, the pruning of gone groups and an upgrade lose no state. */
@@ -74,6 +75,34 @@ class ShortcutsTest {
         }
         assertThat(job("a").silent().count()).isEqualTo(silent);
         assertThat(job("a").checkCount()).isEqualTo(1500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"instance, run_id", "env, shard"})
+    void aJobWithANewAddressOrScopeForEachRunIsSampled(String label, String other) {
+        replica.store(IntStream.range(0, 3000)
+                .mapToObj(i -> TestPushes.put(TestPushes.key("a", label, "h" + i, other, "" + i)))
+                .toList());
+        JobFacts facts = new JobReader(replica.view(), Permissions.ALL, now())
+                .read("a", GroupSample.LATEST_MAX, /* withAllGone= */ false);
+
+        assertThat(facts.checks()).hasSizeLessThan(300);
+        assertThat(job("a").checkCount()).isEqualTo(3000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 600})
+    void manyAddressesAreJudgedLikeFew(int all) {
+        replica.run(TestRules.set("rules: [{match: '{}', expected_every: 1h, run_labels: [run_id]}]"));
+        for (int hosts : List.of(all, all - 1, all - 2)) {
+            replica.pass(Duration.ofHours(2));
+            replica.store(IntStream.range(0, hosts)
+                    .mapToObj(i -> TestPushes.put(TestPushes.key("a", "instance", "h" + i, "run_id", "" + hosts)))
+                    .toList());
+        }
+
+        assertThat(job("a").checkCount()).isEqualTo(all);
+        assertThat(job("a").silent().count()).as("the host that ran twice").isOne();
     }
 
     @Test
