@@ -30,7 +30,7 @@ find_java() {
   if [[ -n ${QUORUMGATE_JAVA_HOME:-} ]]; then
     use_java_of QUORUMGATE_JAVA_HOME
     return
-  elif [[ -e $home/jre/bin/java ]]; then
+  elif [[ -d $home/jre ]]; then
     java=$home/jre/bin/java java_version=$(version_of "$home/jre/bin/java")
     output=$(JDK_JAVA_OPTIONS='' "$java" -fullversion 2>&1) ||
       die "cannot run the bundled JRE (${output##*$'\n'}); use a package for this system, or set QUORUMGATE_JAVA_HOME"

@@ -175,13 +175,21 @@ final class NodeCheck {
                     found + "; it has rejected its cache '" + reply.getJavaCacheFile()
                             + "', so its start and its first burst are slower",
                     "if the package was copied without the times of its files, unpack it again or run 'quorumgate prepare';"
-                            + " otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
+                            + " with an agent or a flight recording, this is expected; otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
         }
     }
 
     private void timeZones() {
         List<String> zones = reply.getScheduleZonesList();
-        if (zones.isEmpty() || reply.getSystemTzdataVersion().compareTo(reply.getJavaTzdataVersion()) <= 0) {
+        if (zones.isEmpty()) {
+            return;
+        }
+        if (reply.getSystemTzdataVersion().compareTo(reply.getJavaTzdataVersion()) <= 0) {
+            findings.ok(
+                    "time zones",
+                    name,
+                    "its Java has time zone data " + reply.getJavaTzdataVersion()
+                            + ", and no newer data was found on its system");
             return;
         }
         findings.warning(
