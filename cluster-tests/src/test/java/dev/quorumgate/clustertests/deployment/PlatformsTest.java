@@ -70,7 +70,7 @@ class PlatformsTest {
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99\"\n");
         ImitatedMac.program(
                 bin.resolve("mvn"),
-                "[ \"$2\" != --version ] || exit 0; echo >>builds; sleep 1; : >node/target/quorumgate-node-1.jar; echo BUILD SUCCESS");
+                "[ \"$2\" != --version ] || exit 0; echo >>builds; sleep 1; mkdir node/target/lib; : >node/target/quorumgate-node-1.jar; echo BUILD SUCCESS");
         shell(
                 home,
                 Map.of(),
