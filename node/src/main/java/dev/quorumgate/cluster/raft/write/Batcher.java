@@ -48,6 +48,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
     /** The number of batches that are replicated at the same time. More would only make batches smaller. */
     private static final int IN_FLIGHT_MAX = 2;
 
+    private static final Duration LINGER_PER_COMMAND = Duration.ofNanos(500_000);
     private static final long RETRY_PAUSE_MILLIS = 20;
     private static final long SWEEP_MILLIS = 50;
     private static final String STOPPING = "this node is stopping";
@@ -61,7 +62,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private final Progress progress;
     private final OwnerThread thread = new OwnerThread("command-log");
     private final Inbox<HeldCommand> arrivals = new Inbox<>(() -> thread.run(this::sendMore));
-    private final Linger linger = new Linger(System::nanoTime, thread::later);
+    private final Linger linger = new Linger(LINGER_PER_COMMAND, System::nanoTime, thread::later);
     private final CommandQueue waiting;
     private final List<BatchInFlight> batches = new ArrayList<>();
 

@@ -44,6 +44,7 @@ public final class EntryAppender implements AutoCloseable {
     /** Four entries of the largest size are within Ratis's limit for pending writes. */
     static final int IN_FLIGHT_MAX = 4;
 
+    private static final Duration LINGER_PER_BATCH = Duration.ofMillis(5);
     private static final ProposeResult NOT_LEADING = new ProposeResult.NotAppended("the leader has changed");
     private static final ProposeResult FORGOTTEN = new ProposeResult.Unknown("the leader no longer has the result");
 
@@ -58,7 +59,7 @@ public final class EntryAppender implements AutoCloseable {
     /** Only this thread uses the fields below. */
     private final OwnerThread thread = new OwnerThread("propose");
 
-    private final Linger linger = new Linger(System::nanoTime, thread::later);
+    private final Linger linger = new Linger(LINGER_PER_BATCH, System::nanoTime, thread::later);
     private final Deque<Attempt> waiting = new ArrayDeque<>();
 
     /** The batches of this term that wait, are under way, or ended with an unknown result. */

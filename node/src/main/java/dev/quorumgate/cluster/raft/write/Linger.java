@@ -13,14 +13,18 @@ final class Linger {
     /** After this time, a batch leaves although the previous one is still under way. That helps with slow disks and networks. */
     static final Duration OVERLAP_AFTER = Duration.ofMillis(50);
 
-    /** A saturated node needs about this long to respond to a client and to parse its next push. */
-    static final Duration WAIT_PER_COMMAND = Duration.ofMillis(1);
+    static final Duration WAIT_MAX = Duration.ofMillis(10);
 
-    static final Duration WAIT_MAX = Duration.ofMillis(50);
+    /** Batches of this size show a saturated node, where an entry costs most, and where clients take longer to come back. */
+    private static final int SATURATED_COMMANDS = 8;
+
+    private static final Duration SATURATED_PER_COMMAND = Duration.ofMillis(1);
+    static final Duration SATURATED_WAIT_MAX = Duration.ofMillis(50);
 
     /** A batch with this number of commands is worth an entry of its own, and does not wait for more. */
     static final int ENOUGH_COMMANDS = 24;
 
+    private final long nanosEach;
     private final LongSupplier nanoTime;
     private final BiConsumer<Duration, Runnable> timer;
     private int expected;
@@ -28,8 +32,12 @@ final class Linger {
     private long sentAt;
     private long timerAt;
 
-    /** @param timer runs an action on the same thread after a delay */
-    Linger(LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
+    /**
+     * @param each how long to wait for each item of a small previous batch
+     * @param timer runs an action on the same thread after a delay
+     */
+    Linger(Duration each, LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
+        this.nanosEach = each.toNanos();
         this.nanoTime = nanoTime;
         this.timer = timer;
         this.timerAt = nanoTime.getAsLong();
@@ -44,7 +52,10 @@ final class Linger {
     /** Records that a batch of {@code count} items, which held these commands, has ended while other items were waiting. */
     void ended(int count, int commands, int waiting) {
         expected = waiting + count;
-        expectedUntil = nanoTime.getAsLong() + Math.min(commands * WAIT_PER_COMMAND.toNanos(), WAIT_MAX.toNanos());
+        long wait = commands < SATURATED_COMMANDS
+                ? Math.min(count * nanosEach, WAIT_MAX.toNanos())
+                : Math.min(commands * SATURATED_PER_COMMAND.toNanos(), SATURATED_WAIT_MAX.toNanos());
+        expectedUntil = nanoTime.getAsLong() + wait;
     }
 
     /**

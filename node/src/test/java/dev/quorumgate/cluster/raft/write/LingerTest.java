@@ -8,10 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LingerTest {
-    private static final Duration EACH = Linger.WAIT_PER_COMMAND;
+    private static final Duration EACH = Duration.ofMillis(2);
     private long now;
     private final List<Duration> timers = new ArrayList<>();
-    private final Linger linger = new Linger(() -> now, (delay, action) -> timers.add(delay));
+    private final Linger linger = new Linger(EACH, () -> now, (delay, action) -> timers.add(delay));
 
     @Test
     void aSingleClientNeverWaits() {
@@ -34,7 +34,7 @@ class LingerTest {
     void stopsWaitingForClientsThatDoNotReturn() {
         linger.ended(500, 500, 0);
         assertThat(holds(1, 0)).isTrue();
-        now += Linger.WAIT_MAX.toNanos();
+        now += Linger.SATURATED_WAIT_MAX.toNanos();
         assertThat(holds(1, 0)).isFalse();
     }
 
@@ -44,7 +44,7 @@ class LingerTest {
 
         assertThat(holds(2, 0)).isTrue();
         assertThat(holds(3, 0)).isFalse();
-        assertThat(timers).containsExactly(EACH.multipliedBy(40));
+        assertThat(timers).containsExactly(Duration.ofMillis(40));
     }
 
     @Test
