@@ -53,6 +53,7 @@ class GuideTest {
             "Replace a member",
             "From one node to three",
             "Scheduled backups");
+    private static final List<String> IN_TRY_DEB = List.of("Thread dumps, heap dumps and profiles");
     private static final List<String> HERE = List.of(
             "Operating Quorumgate",
             "Start a cluster",
@@ -78,7 +79,8 @@ class GuideTest {
                     .toArray(Path[]::new);
 
             assertThat(Guide.read(pages).sections())
-                    .containsExactlyInAnyOrderElementsOf(Stream.concat(HERE.stream(), IN_SERVICE_TEST.stream())
+                    .containsExactlyInAnyOrderElementsOf(Stream.of(HERE, IN_SERVICE_TEST, IN_TRY_DEB)
+                            .flatMap(List::stream)
                             .toList());
         }
     }
