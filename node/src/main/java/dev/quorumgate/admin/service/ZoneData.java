@@ -1,6 +1,9 @@
 package dev.quorumgate.admin.service;
 
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -47,9 +50,11 @@ final class ZoneData {
         Consumer<Optional<Timing>> collect =
                 timing -> timing.filter(Timing::hasCron).map(Timing::zone).ifPresent(zones::add);
         view.rules().document().list().forEach(rule -> collect.accept(rule.timing()));
-        view.byKey()
-                .forEachEntry(
-                        (key, group) -> collect.accept(group.runs().settings().timing()));
+        for (SortedTree<GroupingKey, Group> groups :
+                List.of(view.byKey(), view.history().gone().byKey())) {
+            groups.forEachEntry(
+                    (key, group) -> collect.accept(group.runs().settings().timing()));
+        }
         view.history()
                 .ledgers()
                 .byJob()

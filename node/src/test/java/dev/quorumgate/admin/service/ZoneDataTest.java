@@ -34,4 +34,15 @@ class ZoneDataTest {
                     .containsExactly("America/Vancouver", "Europe/Berlin");
         }
     }
+
+    @Test
+    void findsTheZoneOfACheckWhoseGroupHasDeletedItself() throws IOException {
+        try (TestServer server = TestServer.with().start()) {
+            server.get("/ping/job/b/instance/one?schedule=@daily&timezone=America/Vancouver");
+            server.get("/ping/job/b/instance/two?schedule=@daily&timezone=UTC");
+            server.delete("/metrics/job/b/instance/one");
+
+            assertThat(ZoneData.scheduleZones(server.log.latest())).containsExactly("America/Vancouver");
+        }
+    }
 }
