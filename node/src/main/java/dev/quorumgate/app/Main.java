@@ -22,7 +22,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] all) {
-        useSmallNetworkBuffers();
+        configureNetty();
         // empty arguments come from unset variables in start scripts, before the flags of a node
         List<String> arguments =
                 CommandWords.first(Arrays.stream(all).dropWhile(String::isEmpty).toList());
@@ -58,9 +58,10 @@ public final class Main {
         }
     }
 
-    /** gRPC and Ratis each have a copy of Netty, which otherwise takes 2 to 4 MiB for each core that it uses. This makes it 512 KiB. */
-    static void useSmallNetworkBuffers() {
+    /** gRPC and Ratis each have a copy of Netty, with its own properties. */
+    static void configureNetty() {
         for (String copy : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
+            // 512 KiB of buffers for each core, instead of 2 to 4 MiB.
             System.getProperties().putIfAbsent(copy + ".io.netty.allocator.maxOrder", "6");
             // Netty's events for its buffers would load the flight recorder, even if nothing is recorded.
             System.getProperties().putIfAbsent(copy + ".io.netty.jfr.enabled", "false");

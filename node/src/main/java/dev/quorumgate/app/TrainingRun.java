@@ -9,13 +9,12 @@ import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.common.tls.Authorities;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.config.InvalidConfigException;
+import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -58,7 +57,7 @@ public final class TrainingRun {
     /** Arguments: an empty folder, and the seconds of load. */
     public static void main(String[] arguments) {
         try {
-            Main.useSmallNetworkBuffers();
+            Main.configureNetty();
             run(Path.of(arguments[0]), Long.parseLong(arguments[1]));
         } catch (IOException
                 | GeneralSecurityException
@@ -142,8 +141,9 @@ public final class TrainingRun {
     }
 
     private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
+        try {
+            new ListenAddress("127.0.0.1", port).tryToListen();
+            return true;
         } catch (IOException inUse) {
             return false;
         }

@@ -83,8 +83,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
             node = branch.child(taken);
         }
         if (node instanceof Leaf<K, V> leaf) {
-            int found = leaf.position(from, order);
-            int position = found < 0 ? -1 - found : found;
+            int position = leaf.ceiling(from, order);
             if (position < leaf.size()) {
                 return leaf.key(position);
             }
