@@ -1,11 +1,11 @@
 # Three nodes in Kubernetes, behind HAProxy. Made by docker/kubernetes/render from the chart in docker/helm, which has options.
 #
-#   docker build -t registry.example.org/quorumgate:0.3.0 -f docker/Dockerfile .
-#   docker push registry.example.org/quorumgate:0.3.0
+#   docker build -t registry.example.org/quorumgate:0.4.0 -f docker/Dockerfile .
+#   docker push registry.example.org/quorumgate:0.4.0
 #   sed 's|image: quorumgate:|image: registry.example.org/quorumgate:|' docker/kubernetes/quorumgate.yaml | kubectl apply -f -
 #   kubectl exec quorumgate-0 -- quorumgate status
 #
-# With kind or minikube, you can load the image quorumgate:0.3.0 onto the machines, and apply this file as it is.
+# With kind or minikube, you can load the image quorumgate:0.4.0 onto the machines, and apply this file as it is.
 #
 # Over an installation without HAProxy, start that first, so that the service always has pods. Apply the file with
 # "-l app.kubernetes.io/component=node", and then with "-l app.kubernetes.io/name=quorumgate-balancer". Wait with
@@ -554,7 +554,7 @@ spec:
               app.kubernetes.io/name: quorumgate
       containers:
         - name: quorumgate
-          image: quorumgate:0.3.0
+          image: quorumgate:0.4.0
           imagePullPolicy: IfNotPresent
           args: ["serve"]
           envFrom:
