@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** {@code @FILE} among the arguments: the lines of the file take its place, as in the Pushgateway. */
 final class ArgumentFiles {
@@ -17,7 +18,7 @@ final class ArgumentFiles {
 
     private ArgumentFiles() {}
 
-    /** Replaces each {@code @FILE} by the arguments in it, one a line. Lines that begin with {@code #} are comments. */
+    /** Replaces each {@code @FILE} by the arguments in it. {@link FlagsLine} has the syntax. */
     static List<String> expand(List<String> commandLine, Problems<Flag> problems) {
         List<String> arguments = new ArrayList<>(commandLine);
         int filesRead = 0;
@@ -27,7 +28,7 @@ final class ArgumentFiles {
                 if (++filesRead <= FILES_MAX) {
                     arguments.addAll(i, read(file, problems));
                 } else if (filesRead == FILES_MAX + 1) {
-                    problems.add(file + ": more than " + FILES_MAX + " files of arguments; does one name itself?");
+                    problems.add(file + ": more than " + FILES_MAX + " flags files; does a file include itself?");
                 }
                 i--; // the first of its lines may name another file
             }
@@ -37,18 +38,44 @@ final class ArgumentFiles {
 
     private static List<String> read(String argument, Problems<Flag> problems) {
         try {
-            return UnicodeText.decode(Files.readAllBytes(Path.of(argument.substring(1))))
+            List<String> lines = UnicodeText.decode(Files.readAllBytes(Path.of(argument.substring(1))))
                     .lines()
-                    .map(String::strip)
-                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                     .toList();
+            List<String> arguments = new ArrayList<>();
+            for (int i = 0; i < lines.size(); i++) {
+                String where = argument + ", line " + (i + 1);
+                arguments.addAll(readLine(lines.get(i).strip(), problem -> problems.add(where + ": " + problem)));
+            }
+            return arguments;
         } catch (CharacterCodingException e) {
-            problems.add(argument + ": the file of arguments is not UTF-8");
+            problems.add(argument + ": the flags file is not UTF-8");
         } catch (NoSuchFileException e) {
-            problems.add(argument + ": there is no file of arguments '" + e.getMessage() + "'");
+            problems.add(argument + ": the flags file does not exist");
         } catch (IOException | InvalidPathException e) {
-            problems.add(argument + ": cannot read the file of arguments, one on each line: " + e);
+            problems.add(argument + ": cannot read the flags file: " + e);
         }
         return List.of();
+    }
+
+    /** An existing path is never split, because the node would start without the data that it has stored there. */
+    private static List<String> readLine(String line, Consumer<String> problems) {
+        List<String> arguments = FlagsLine.split(line);
+        String wholeValue = line.replaceFirst("^--[^=]*=", "");
+        if (arguments.isEmpty() || arguments.get(0).endsWith(wholeValue) || !isInUse(wholeValue)) {
+            return arguments;
+        }
+        if (arguments.size() > 1) {
+            problems.accept("this looks like several flags, but the path '" + wholeValue
+                    + "' is in use. Rename the path and put each flag on its own line, or put the path in quotes");
+        }
+        return List.of(line);
+    }
+
+    private static boolean isInUse(String path) {
+        try {
+            return Files.exists(Path.of(path)) || Files.exists(DefaultStorage.beside(Path.of(path)));
+        } catch (InvalidPathException e) {
+            return false;
+        }
     }
 }

@@ -24,7 +24,7 @@ final class DefaultStorage {
     }
 
     /** A Pushgateway also runs if the flag names the volume itself, although it saves nothing then. */
-    private static Path beside(Path file) {
+    static Path beside(Path file) {
         return Files.isDirectory(file) ? file.resolve("quorumgate") : Path.of(file + ".quorumgate");
     }
 }

@@ -95,7 +95,7 @@ final class FlagValues {
 
     private static String unknown(String name) {
         if (name.contains(" ")) {
-            return "write a flag as --name=value, and one on each line of a file";
+            return "write a flag as --name=value, and each flag as a separate argument";
         }
         return "unknown flag"
                 + Spelling.likely(name, Flag.all().stream().map(Flag::flagName).toList())

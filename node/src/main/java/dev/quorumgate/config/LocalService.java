@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param tls the node's own certificate, with the authorities of its admin port
  */
 public record LocalService(int adminPort, Optional<NodeConfig.TlsFiles> tls) {
-    /** The launcher of a package sets this to the service's file of flags, and adds the service's variables to the environment. */
+    /** The launcher of a package sets this to the service's flags file, and adds the service's variables to the environment. */
     static final String VARIABLE = "QUORUMGATE_SERVICE_FLAGS";
 
     /** Returns nothing on a machine without the service. Mistakes in its settings are ignored, because it may run with earlier ones. */

@@ -78,6 +78,20 @@ public final class NodeConfigReader {
                                 root.resolve(reader.adminTls().orElse(own).authorities()))));
     }
 
+    static ServiceMember readServiceMember(List<String> arguments, Map<String, String> environment, Machine machine) {
+        NodeConfigReader reader = new NodeConfigReader(arguments, environment, machine);
+        Path storage = Path.of("/").resolve(reader.storage());
+        NodeConfig.Cluster cluster = reader.cluster(storage);
+        return new ServiceMember(
+                storage,
+                cluster.self().name(),
+                Optional.of(reader.values.get(Flag.CLUSTER_INITIAL_MEMBERS)).filter(list -> !list.isEmpty()),
+                !reader.values.get(Flag.CLUSTER_JOIN).isEmpty(),
+                reader.values.asArguments().stream()
+                        .filter(flag -> flag.matches("--(web\\.config\\.file|(cluster|admin)\\.tls-).*"))
+                        .toList());
+    }
+
     private NodeConfig read(Map<String, String> environment) {
         NodeConfig.Web web = web();
         Optional<Path> pushgatewayFile = optionalPath(Flag.PERSISTENCE_FILE);
@@ -141,12 +155,17 @@ public final class NodeConfigReader {
     private List<String> warnings(List<String> ofEnvironment, NodeConfig.Cluster cluster) {
         List<String> warnings = new ArrayList<>(ofEnvironment);
         if (values.isGiven(Flag.PERSISTENCE_INTERVAL)) {
-            warnings.add(Flag.PERSISTENCE_INTERVAL + " has no effect: every push is on disk before it is answered");
+            warnings.add(Flag.PERSISTENCE_INTERVAL + " has no effect: every push is on disk before it is acknowledged");
         }
-        values.asArguments().stream()
-                .filter(flag -> flag.matches("[^=]*=(\".*\"|'.*')"))
-                .forEach(flag -> warnings.add(
-                        flag.split("=", 2)[0] + ": the quotes are part of the value; a file of flags needs none"));
+        for (String argument : values.asArguments()) {
+            String[] flag = argument.split("=", 2);
+            if (flag[1].matches("\".*\"|'.*'")) {
+                warnings.add(flag[0] + ": the quotes are part of the value");
+            } else if (FlagsLine.looksUnsplit(flag[1])) {
+                warnings.add(flag[0] + ": the value includes what looks like a comment or another flag: '"
+                        + withoutPassword(flag[1]) + "'");
+            }
+        }
         warnings.addAll(clusterFlags.warnings(cluster));
         if (values.get(Flag.BACKUP_PATH).isEmpty()
                 && (values.isGiven(Flag.BACKUP_INTERVAL) || values.isGiven(Flag.BACKUP_KEEP))) {
@@ -254,7 +273,7 @@ public final class NodeConfigReader {
 
     private Path storage() {
         if (values.get(Flag.STORAGE_PATH).isBlank()) {
-            problems.add(Flag.STORAGE_PATH, "expected a folder, got nothing; is a variable unset?");
+            problems.add(Flag.STORAGE_PATH, "expected a directory, got nothing; is a variable unset?");
         }
         return path(Flag.STORAGE_PATH);
     }
@@ -290,7 +309,7 @@ public final class NodeConfigReader {
             return tlsFiles(Flag.CLUSTER_TLS_CERT_FILE, Flag.CLUSTER_TLS_KEY_FILE, Flag.CLUSTER_TLS_CA_FILE);
         }
         if (values.get(Flag.CLUSTER_TLS_DIR).isBlank()) {
-            problems.add(Flag.CLUSTER_TLS_DIR, "expected a folder, got nothing; is a variable unset?");
+            problems.add(Flag.CLUSTER_TLS_DIR, "expected a directory, got nothing; is a variable unset?");
         }
         PemFiles folder = PemFiles.in(path(Flag.CLUSTER_TLS_DIR));
         return Optional.of(new NodeConfig.TlsFiles(
@@ -307,7 +326,7 @@ public final class NodeConfigReader {
         }
         flags.stream()
                 .filter(flag -> values.get(flag).isEmpty())
-                .forEach(flag -> problems.add(flag, "needed as well: TLS between nodes takes all three files"));
+                .forEach(flag -> problems.add(flag, "also required: TLS between nodes needs all three files"));
         return Optional.of(new NodeConfig.TlsFiles(path(certificate), path(key), path(authorities)));
     }
 

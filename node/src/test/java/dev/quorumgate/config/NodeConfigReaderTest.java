@@ -210,14 +210,14 @@ class NodeConfigReaderTest {
     @Test
     void refusesEmptyTlsFileNames() {
         assertThatThrownBy(() -> read("--cluster.tls-cert-file=", "--cluster.tls-key-file=", "--cluster.tls-ca-file="))
-                .hasMessageContaining("--cluster.tls-cert-file: needed as well");
+                .hasMessageContaining("--cluster.tls-cert-file: also required");
     }
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 arguments(
                         "--cluster.tls-cert-file=c --cluster.tls-ca-file=a",
-                        "--cluster.tls-key-file: needed as well: TLS between nodes takes all three files"),
+                        "--cluster.tls-key-file: also required: TLS between nodes needs all three files"),
                 arguments(
                         "--admin.tls-cert-file=c --admin.tls-key-file=k --admin.tls-ca-file=a",
                         "--admin.tls-cert-file: the other members use this port, too, so it needs"
@@ -226,7 +226,7 @@ class NodeConfigReaderTest {
                 arguments("--storage.pth x", "--storage.pth: unknown flag; did you mean --storage.path?"),
                 arguments(
                         "--limit.groups=many", "--limit.groups: expected a number from 0 to 1000000000000, got 'many'"),
-                arguments("--storage.path=", "--storage.path: expected a folder, got nothing; is a variable unset?"),
+                arguments("--storage.path=", "--storage.path: expected a directory, got nothing; is a variable unset?"),
                 arguments("--log.acess", "--log.acess: unknown flag; did you mean --log.access?"),
                 arguments("--no-log.level", "--no-log.level: unknown flag; did you mean --log.level?"),
                 arguments("--no-log.access=true", "--no-log.access: takes no value; write --log.access=true or =false"),
@@ -398,8 +398,8 @@ class NodeConfigReaderTest {
         Files.writeString(endless, "@" + endless);
 
         assertThatThrownBy(() -> read("@" + endless, "@/nowhere"))
-                .hasMessageContaining("@" + endless + ": more than 100 files of arguments; does one name itself?");
-        assertThatThrownBy(() -> read("@/nowhere")).hasMessage("@/nowhere: there is no file of arguments '/nowhere'");
+                .hasMessageContaining("@" + endless + ": more than 100 flags files; does a file include itself?");
+        assertThatThrownBy(() -> read("@/nowhere")).hasMessage("@/nowhere: the flags file does not exist");
     }
 
     @Test
@@ -550,7 +550,7 @@ class NodeConfigReaderTest {
                         .warnings())
                 .containsExactly(
                         "environment variable QUORUMGATE_JAVA_OPT has no effect; did you mean QUORUMGATE_JAVA_OPTS?",
-                        "--backup.path: the quotes are part of the value; a file of flags needs none");
+                        "--backup.path: the quotes are part of the value");
         assertThatThrownBy(() -> NodeConfigReader.read(List.of("--push.timeout 5s"), Map.of()))
                 .hasMessageContaining("write a flag as --name=value");
     }

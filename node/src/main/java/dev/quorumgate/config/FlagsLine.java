@@ -1,0 +1,61 @@
+package dev.quorumgate.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Splits a line of a flags file into arguments. Unlike in a shell, a value may contain spaces and backslashes without quotes. */
+final class FlagsLine {
+    /** Also matches a misspelled flag, so that it is reported. Every real flag has a dot in its name. */
+    private static final String NEXT_ARGUMENT = "--[a-zA-Z][\\w-]*[.=]|\\p{Pd}[a-z]+\\.[\\w.-]+=|@/";
+
+    /** The path {@code /mnt/disk #2} has no comment. */
+    private static final String COMMENT = "#(?!\\d)";
+
+    private static final Pattern VALUE_END = Pattern.compile("\\h(?=" + NEXT_ARGUMENT + "|" + COMMENT + ")");
+    private static final Pattern NAME = Pattern.compile("(--[\\w.-]++)(?:\\h*+=\\h*+|\\h++(?!--))");
+    private static final Pattern QUOTED = Pattern.compile(NAME + "([\"'])(.*?)\\2(?![^\\h\\\\])");
+
+    private FlagsLine() {}
+
+    static List<String> split(String line) {
+        List<String> arguments = new ArrayList<>();
+        Matcher quoted = QUOTED.matcher(line);
+        Matcher valueEnd = VALUE_END.matcher(line);
+        int at = 0;
+        while (at < line.length() && line.charAt(at) != '#') {
+            if (isFiller(line.charAt(at))) {
+                at++;
+            } else if (quoted.region(at, line.length()).lookingAt()) {
+                arguments.add(quoted.group(1) + "=" + quoted.group(3));
+                at = quoted.end();
+            } else {
+                int end = valueEnd.find(at) ? valueEnd.start() : line.length();
+                arguments.add(unquoted(line.substring(at, end)));
+                at = end + 1;
+            }
+        }
+        return arguments;
+    }
+
+    /** Whether a value seems to include a comment or another flag. */
+    static boolean looksUnsplit(String value) {
+        return VALUE_END.matcher(value).find();
+    }
+
+    private static String unquoted(String text) {
+        int end = text.length();
+        while (end > 0 && isFiller(text.charAt(end - 1))) {
+            end--;
+        }
+        String argument = text.substring(0, end);
+        Matcher name = NAME.matcher(argument);
+        return name.lookingAt() ? name.group(1) + "=" + argument.substring(name.end()) : argument;
+    }
+
+    /** A line that is pasted from a shell script ends with a backslash. */
+    private static boolean isFiller(char c) {
+        return c == '\\' || Character.isWhitespace(c) || Character.isSpaceChar(c);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.quorumgate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FlagsFileTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            --a.b=/pg.data --web.config.file=web.yml | --a.b=/pg.data;--web.config.file=web.yml
+            --a.b=/x --web-config=y -c.d=z @/more    | --a.b=/x;--web-config=y;-c.d=z;@/more
+            --a.b --c.d 5s --e.f = 1                 | --a.b;--c.d=5s;--e.f=1
+            --a.b= --c.d=   # none                   | --a.b=;--c.d=
+            --a.b=/x #was --c.d=/y                   | --a.b=/x
+            --a.b # on                               | --a.b
+            --a.b=/x \\                              | --a.b=/x
+            --a.b=/x\\ # why                         | --a.b=/x
+            --a.b="/x # y --c.d" --e.f='z' \\        | --a.b=/x # y --c.d;--e.f=z
+            """)
+    void readsALineAsItIsMeant(String line, String arguments) {
+        assertThat(FlagsLine.split(line)).containsExactly(arguments.split(";", -1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/my data",
+                "/disk #2/x",
+                "/a -- b --old",
+                "/bob's and al's",
+                "10.0.0.1, 10.0.0.2",
+                "https://a\\.example/#top",
+                "/a\\ b=c"
+            })
+    void keepsAValueWhole(String value) {
+        assertThat(FlagsLine.split("--a.b=" + value)).containsExactly("--a.b=" + value);
+    }
+
+    @Test
+    void aSecondFlagIsReadOrReported() throws Exception {
+        assertThat(read("--persistence.file=/pg.data --web.config.file=web.yml")
+                        .web()
+                        .configFile())
+                .contains(Path.of("web.yml"));
+        assertThatThrownBy(() -> read("--persistence.file=/pg.data --web.confg.file=web.yml"))
+                .hasMessageContaining("did you mean --web.config.file");
+    }
+
+    @Test
+    void anExistingDataDirectoryStaysInUse() throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data # the fast disk"));
+
+        NodeConfig config = read("--storage.path=" + data);
+
+        assertThat(config.storage()).isEqualTo(data);
+        assertThat(config.warnings()).singleElement().asString().contains("looks like a comment");
+    }
+
+    @Test
+    void anExistingPathDoesNotHideAFlag() throws IOException {
+        Path file = directory.resolve("pg.data --web.config.file=web.yml");
+        Files.createDirectory(Path.of(file + ".quorumgate"));
+
+        assertThatThrownBy(() -> read("# flags\n--persistence.file=" + file))
+                .hasMessageContaining("line 2: this looks like several flags");
+    }
+
+    @Test
+    void warnsOfAFlagInAVariable() throws InvalidConfigException {
+        assertThat(NodeConfigReader.read(List.of(), Map.of("QUORUMGATE_PERSISTENCE_FILE", "/pg --web.config.file=w"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("--persistence.file", "another flag");
+    }
+
+    private NodeConfig read(String text) throws IOException, InvalidConfigException {
+        return NodeConfigReader.read(List.of("@" + Files.writeString(directory.resolve("flags"), text)), Map.of());
+    }
+}
