@@ -29,7 +29,7 @@ final class NewMembers {
                 .orElseThrow(() -> mistake.apply("--members: " + String.join("; ", problems)));
         if (members.named(node).isEmpty()) {
             throw mistake.apply(
-                    "--members: '" + node + "' is not in '" + text + "'; --node names the one that the folder is for");
+                    "--members: '" + node + "' is not in '" + text + "'; --node must name a member of that list");
         }
         return members;
     }

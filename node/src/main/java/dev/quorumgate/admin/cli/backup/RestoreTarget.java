@@ -1,0 +1,91 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.config.MemberListParser;
+import dev.quorumgate.config.ServiceMember;
+import dev.quorumgate.storage.folder.StartLine;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The data directory and the member that a backup is restored for.
+ *
+ * @param members of the new cluster; empty for a single node
+ * @param service the systemd service on this machine, even if it has another data directory
+ */
+record RestoreTarget(Path storage, String node, Optional<Members> members, Optional<ServiceMember> service) {
+    private static final String DEFAULT_NODE = "n1";
+
+    /**
+     * Completes the options of the command. For the data directory of the service, its settings are the defaults.
+     *
+     * @param usage creates the exception for invalid options
+     */
+    static RestoreTarget of(
+            Optional<Path> path,
+            Optional<String> name,
+            Optional<String> list,
+            Optional<ServiceMember> service,
+            Function<String, ? extends RuntimeException> usage) {
+        Path storage = path.or(() -> service.map(ServiceMember::storage))
+                .orElseThrow(() ->
+                        usage.apply("--storage.path is required, because this machine has no quorumgate service"));
+        Optional<ServiceMember> owner = service.filter(each -> each.owns(storage));
+        Optional<String> members = list.or(() -> owner.flatMap(ServiceMember::initialMembers));
+        if (members.isEmpty() && owner.filter(ServiceMember::joins).isPresent()) {
+            throw usage.apply(
+                    "--members is required, because the service is a member of a cluster, but has no --cluster.initial-members");
+        }
+        String node = name.or(() -> owner.map(ServiceMember::name)
+                        .filter(own -> list.isEmpty()
+                                || parsed(list).flatMap(all -> all.named(own)).isPresent()))
+                .orElse(DEFAULT_NODE);
+        return new RestoreTarget(storage, node, members.map(text -> NewMembers.parse(text, node, usage)), service);
+    }
+
+    /** A node that is started by hand beside the service serves the same data, so it gets the same protection. */
+    String startCommand(UnaryOperator<StartLine> withMembership) {
+        return owner().isPresent()
+                ? "sudo systemctl start quorumgate"
+                : withMembership.apply(new StartLine(securityFlags())).toString();
+    }
+
+    boolean hasWebConfig() {
+        return securityFlags().stream().anyMatch(flag -> flag.startsWith("--web.config.file="));
+    }
+
+    /** What the operator must change in the settings of the service before it can start with the restored data. */
+    List<String> serviceChanges() {
+        List<String> changes = new ArrayList<>();
+        owner().ifPresent(own -> {
+            if (!own.name().equals(node)) {
+                changes.add("set --cluster.node-id=" + node);
+            }
+            members.map(Members::canonical)
+                    .filter(list -> !parsed(own.initialMembers())
+                            .map(Members::canonical)
+                            .equals(Optional.of(list)))
+                    .ifPresent(list -> changes.add("set --cluster.initial-members=" + list));
+            if (own.joins()) {
+                changes.add("remove --cluster.join");
+            }
+        });
+        return changes;
+    }
+
+    private List<String> securityFlags() {
+        return service.map(ServiceMember::securityFlags).orElse(List.of());
+    }
+
+    private Optional<ServiceMember> owner() {
+        return service.filter(each -> each.owns(storage));
+    }
+
+    private static Optional<Members> parsed(Optional<String> list) {
+        return list.flatMap(text -> MemberListParser.parse(text, problem -> {}));
+    }
+}
