@@ -6,23 +6,44 @@ import java.time.Instant;
 
 /** Checks how long a certificate is still valid. */
 final class CertificateCheck {
+    static final String SERVED_ADVICE =
+            "renew it, as with 'quorumgate tls renew --dir=gateway-tls', then install it and reload the load balancer; see docs/security.md#renew-certificates";
+
+    private static final String NODE_ADVICE =
+            "renew it with 'quorumgate tls renew' or your own CA, and install it; nodes reload certificates without a restart";
     private static final Duration URGENT = Duration.ofDays(7);
-    private static final String ADVICE =
-            "renew it with 'quorumgate tls renew' or your own authority, and replace it; nodes load the new one without a restart";
+    private static final Duration ADVISED = Duration.ofDays(30);
 
-    private CertificateCheck() {}
+    private final String where;
+    private final Instant now;
+    private final Findings findings;
 
-    static void run(String where, String which, Instant end, Instant now, Duration advised, Findings findings) {
+    CertificateCheck(String where, Instant now, Findings findings) {
+        this.where = where;
+        this.now = now;
+        this.findings = findings;
+    }
+
+    void ofNode(String which, Instant end) {
+        check(which, end, URGENT, NODE_ADVICE);
+    }
+
+    /** Checks the certificate that clients see at a URL. A short-lived one is usually renewed automatically, so it is never urgent. */
+    void served(String subject, Instant start, Instant end) {
+        check(subject, end, start.plus(ADVISED).isAfter(end) ? Duration.ZERO : URGENT, SERVED_ADVICE);
+    }
+
+    private void check(String which, Instant end, Duration urgent, String advice) {
         Duration left = Duration.between(now, end);
         if (left.isNegative()) {
             findings.error(
-                    "certificates", where, which + ": it expired " + Cell.describe(left.negated()) + " ago", ADVICE);
-        } else if (left.compareTo(URGENT) < 0) {
-            findings.error("certificates", where, which + ": it ends in " + Cell.describe(left), ADVICE);
-        } else if (left.compareTo(advised) < 0) {
-            findings.warning("certificates", where, which + ": it ends in " + Cell.describe(left), ADVICE);
+                    "certificates", where, which + ": expired " + Cell.describe(left.negated()) + " ago", advice);
+        } else if (left.compareTo(urgent) < 0) {
+            findings.error("certificates", where, which + ": expires in " + Cell.describe(left), advice);
+        } else if (left.compareTo(ADVISED) < 0) {
+            findings.warning("certificates", where, which + ": expires in " + Cell.describe(left), advice);
         } else {
-            findings.ok("certificates", where, which + ": " + left.toDays() + " days to go");
+            findings.ok("certificates", where, which + ": valid for " + left.toDays() + " more days");
         }
     }
 }

@@ -8,13 +8,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /** Checks whether clients can reach a node, or the load balancer in front of the nodes. */
 final class HttpCheck {
@@ -51,6 +55,7 @@ final class HttpCheck {
         long begun = System.nanoTime();
         try {
             HttpResponse<String> answer = send(URI.create(url.replaceAll("/+$", "") + "/-/ready"), maxWait);
+            checkCertificate(url, answer.sslSession());
             Set<String> foreign = foreignNodes(answer, begun + maxWait.toNanos() / 2);
             if (!foreign.isEmpty()) {
                 findings.error(
@@ -64,13 +69,13 @@ final class HttpCheck {
                 findings.warning(
                         "http",
                         url,
-                        "it answers, but /-/ready needs a password",
+                        "it responds, but /-/ready needs a password",
                         "check it with curl -u; health checks need the password too, unless --web.public-health is true");
             } else {
                 findings.error(
                         "http",
                         url,
-                        "/-/ready answers " + answer.statusCode() + ": "
+                        "/-/ready returns " + answer.statusCode() + ": "
                                 + answer.body().strip(),
                         "clients get 503 from it; a load balancer that checks /-/ready avoids it");
             }
@@ -78,6 +83,17 @@ final class HttpCheck {
             unanswered(url, e);
         } catch (IllegalArgumentException e) {
             findings.error("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
+        }
+    }
+
+    /** No node knows the certificate of a load balancer, so no other check sees it. */
+    private void checkCertificate(String url, Optional<SSLSession> session) throws IOException {
+        if (session.isPresent() && session.get().getPeerCertificates()[0] instanceof X509Certificate served) {
+            new CertificateCheck(url, Instant.now(), findings)
+                    .served(
+                            served.getSubjectX500Principal().getName(),
+                            served.getNotBefore().toInstant(),
+                            served.getNotAfter().toInstant());
         }
     }
 
@@ -120,19 +136,25 @@ final class HttpCheck {
                 .matcher(String.valueOf(Futures.root(failure).getMessage()))
                 .find()) {
             findings.warning(
-                    "http", url, "it answers, but needs a client certificate", "check /-/ready with curl --cert");
+                    "http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
+        } else if (Futures.root(failure) instanceof CertificateExpiredException expired) {
+            findings.error(
+                    "http",
+                    url,
+                    "its certificate has expired: " + expired.getMessage(),
+                    CertificateCheck.SERVED_ADVICE);
         } else if (failure instanceof SSLException) {
             findings.error(
                     "http",
                     url,
                     "no TLS connection: " + failure.getMessage(),
-                    "set --http-ca-file to the authority that signed its certificate; without TLS use http://");
+                    "set --http-ca-file to the CA that signed its certificate; without TLS use http://");
         } else if (!silent.takeUrl(url, URI.create(url).getHost())) {
             findings.error(
                     "http",
                     url,
-                    "no answer: " + failure,
-                    "does a node listen there (--web.listen-address), and do firewalls allow it?");
+                    "no response: " + failure,
+                    "check that a node listens there (--web.listen-address), and that no firewall blocks the port");
         }
     }
 }

@@ -18,7 +18,6 @@ final class NodeCheck {
 
     private static final long FILES_ADVISED = 8192;
     private static final Duration CLOCK_OFFSET_MAX = Duration.ofMillis(500);
-    private static final Duration VALIDITY_ADVISED = Duration.ofDays(30);
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
     private static final Map<String, String> DOUBTFUL = Map.of(
@@ -222,7 +221,7 @@ final class NodeCheck {
             String host = certificate.getMissingHost();
             if (host.isEmpty()) {
                 Instant end = Instant.ofEpochSecond(certificate.getNotAfterSeconds());
-                CertificateCheck.run(name, which, end, now, VALIDITY_ADVISED, findings);
+                new CertificateCheck(name, now, findings).ofNode(which, end);
             } else {
                 findings.error(
                         "certificates",

@@ -19,7 +19,7 @@ public final class TlsRenewVerb extends SigningVerb {
 
     @Option(
             names = "--authority",
-            description = "First extend the authority to ten years from now. Existing certificates stay valid.")
+            description = "First extend the CA certificate to ten years from now. Existing certificates stay valid.")
     private boolean extendsAuthority;
 
     @Override
@@ -44,7 +44,9 @@ public final class TlsRenewVerb extends SigningVerb {
         warnIfShortened(authority, end);
         if (!selected.isEmpty()) {
             say(
-                    "next, copy tls.crt and ca.crt of each folder over the old files, in any order; the nodes need no restart");
+                    "next, copy tls.crt and ca.crt of each directory over the old files, in any order; nodes need no restart, but a load balancer needs a reload");
+            say("this renewed only certificates in '" + folder()
+                    + "'; repeat it with --dir for each other CA, such as that of the load balancer");
         }
         if (extendsAuthority) {
             say("also give the new ca.crt to the load balancers and clients that have the old one");
@@ -73,8 +75,8 @@ public final class TlsRenewVerb extends SigningVerb {
         if (!authority.hasSigned(subject.certificate())) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "another authority has signed the certificate in '" + subject.path()
-                            + "'; move that folder away, or sign it with 'tls node' or 'tls operator'");
+                    "another CA has signed the certificate in '" + subject.path()
+                            + "'; move that directory away, or sign it with 'tls node' or 'tls operator'");
         }
     }
 }
