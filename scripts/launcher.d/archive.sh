@@ -68,7 +68,7 @@ train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # SECO
 # for the memory that a node's cache takes.
 prepare() {
   options verb
-  find_archive verb || die "cannot make a cache: $home/cache must be writable, and the options of the JVM must name no other cache"
+  find_archive verb || die "cannot create an AOT cache: $home/cache must be writable, and the JVM options must not name another cache"
   [[ -w ${archive%/*} ]] || { say "the caches in $home are kept, because it is not writable"; return 0; }
   say "preparing fast starts of commands"
   train_verb || die "$failure"

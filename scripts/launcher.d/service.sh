@@ -2,11 +2,12 @@
 # Gives the command of a package the settings of the systemd service beside it. Tests set DPKG_ROOT.
 service_flags=${DPKG_ROOT:-}/etc/quorumgate/flags
 service_variables=${DPKG_ROOT:-}/etc/default/quorumgate
+service_data=${DPKG_ROOT:-}/var/lib/quorumgate
 
 has_service() { [[ -e $service_flags || -e $service_variables ]]; }
 
 # Exports the variables whose names match a pattern. With a second argument, it reports the lines that systemd ignores.
-# The file is no script: systemd expands nothing, and a value may have blanks.
+# The file is no script: systemd expands nothing, and a value may have spaces.
 read_service_variables() {
   local line next name value assignment='^[[:space:]]*([A-Za-z_][A-Za-z0-9_]*)[[:space:]]*=[[:space:]]*(.*[^[:space:]])?[[:space:]]*$'
   local open_quote="^(\"[^\"]*|'[^']*)\$"
@@ -31,9 +32,10 @@ read_service_variables() {
   done <"$service_variables"
 }
 
-# A command finds the admin port and the certificate in these.
+# A command finds the admin port, the certificate and the data directory in these.
 offer_service() {
-  read_service_variables '^QUORUMGATE_(CLUSTER|ADMIN)_'
+  export QUORUMGATE_STORAGE_PATH=$service_data
+  read_service_variables '^QUORUMGATE_(CLUSTER_|ADMIN_|STORAGE_PATH|WEB_CONFIG_FILE)'
   export QUORUMGATE_SERVICE_FLAGS=$service_flags
 }
 
@@ -57,18 +59,30 @@ reads_flags() {
   [[ -e $service_flags ]]
 }
 
-# The unit hides some folders, and makes most others read-only. Extends $as_user, so that it sees the files as the running node does.
-# Fails if no node runs, or if this program is in a hidden folder.
+# Sets $as_user to a transient unit with the permissions that the service gets at its next start, which a running node may not have yet.
+# Fails without systemd, or if the sandbox hides this program.
 enter_sandbox() {
-  local enter=(nsenter --mount "--target=$(systemctl show --property=MainPID --value quorumgate 2>/dev/null || true)")
-  "${enter[@]}" test -e "$jar" 2>/dev/null && as_user=("${enter[@]}" "${as_user[@]}")
+  local each name value credentials=/run/credentials/quorumgate.service run=(systemd-run --quiet --pipe --wait --collect -E LC_ALL=C.UTF-8)
+  [[ $(systemctl show --value -p LoadState quorumgate 2>/dev/null) == loaded ]] || return 1
+  while IFS='=' read -r name value; do
+    case $name in
+      # A transient unit would create these directories, or change their owner.
+      StateDirectory) for each in $value; do run+=(-p "ReadWritePaths=-/var/lib/$each"); done ;;
+      CapabilityBoundingSet) run+=(-p "$name=$value") ;;
+      *) [[ -z $value ]] || run+=(-p "$name=$value") ;;
+    esac
+  done < <(systemctl show quorumgate --property={User,Group,SupplementaryGroups,AmbientCapabilities,CapabilityBoundingSet,StateDirectory} \
+    --property={Private{Users,Tmp},Protect{Home,System},{ReadWrite,ReadOnly,Inaccessible,Bind,BindReadOnly}Paths,NetworkNamespacePath})
+  # systemd hides /run/credentials from a unit that has no credential of its own.
+  [[ ! -d $credentials ]] || run+=(-p SetCredential=unused:1 -p "BindReadOnlyPaths=$credentials")
+  for name in ${!QUORUMGATE_*} ${!JAVA_*} ${!JDK_*} STATE_DIRECTORY; do run+=(-E "$name=${!name}"); done
+  "${run[@]}" test -e "$jar" 2>/dev/null && as_user=("${run[@]}")
 }
 
-# Takes the variables, the folder and the user of the service. That user can read fewer files than root. Sets $as_user.
+# Takes the variables, the directory and the user of the service. That user can read fewer files than root. Sets $as_user.
 act_as_service() {
   local each name options
-  export STATE_DIRECTORY=${DPKG_ROOT:-}/var/lib/quorumgate
-  export QUORUMGATE_STORAGE_PATH=$STATE_DIRECTORY
+  export STATE_DIRECTORY=$service_data QUORUMGATE_STORAGE_PATH=$service_data
   read_service_variables '^(QUORUMGATE_.*|JAVA_HOME|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS)$' report
   for name in QUORUMGATE_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS; do
     options=

@@ -8,6 +8,7 @@ import dev.quorumgate.app.wiring.HeapFlags;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.cluster.alarms.DiskWatch;
 import dev.quorumgate.cluster.recovery.DataCheck;
+import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -18,12 +19,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** {@code serve --check}: reports what would prevent a node from starting, without starting it. */
 final class Preflight {
     /** How much is checked. Each scope includes those before it. */
     enum Scope {
-        /** The flags and the files that they name. This works while the node runs. */
+        /** The flags, the files that they name, and the permissions. This works while the node runs. */
         CONFIG,
         /** That no other process uses the addresses or the data folder. */
         ADDRESSES,
@@ -34,6 +36,9 @@ final class Preflight {
     private interface Check {
         void run() throws IOException, InterruptedException;
     }
+
+    /** The launcher sets this property if the check has the user and the permissions of the systemd service. */
+    private static final boolean IS_SERVICE = Boolean.getBoolean("quorumgate.asService");
 
     private final NodeConfig config;
     private final List<String> problems = new ArrayList<>();
@@ -51,6 +56,8 @@ final class Preflight {
             // first, because a stopping process uses its addresses until it releases the folder
             preflight.run(() -> preflight.checkDataFolder(scope == Scope.ALL));
             preflight.checkAddresses();
+        } else if (IS_SERVICE) {
+            preflight.checkPermissions();
         }
         if (scope == Scope.ALL) {
             preflight.run(() -> Takeover.due(config));
@@ -64,15 +71,13 @@ final class Preflight {
         config.backups()
                 .map(NodeConfig.Backups::folder)
                 .filter(folder -> !Files.isDirectory(folder) || !Files.isWritable(folder))
-                .ifPresent(folder -> warnings.add("--backup.path: '" + folder
-                        + "' is no folder that this user may write to, so backups will fail"));
-        if (scope == Scope.CONFIG && !isProvidedBySystemd(config.storage())) {
-            try {
-                DataFolder.requireWritable(config.storage());
-            } catch (IOException e) {
-                // This is no error, because such a check may run as another user, or on another machine.
-                warnings.add(String.valueOf(e.getMessage()));
-            }
+                .ifPresent(folder -> warnings.add(
+                        "--backup.path: '" + folder + "' is not a writable directory, so backups will fail"));
+        if (scope == Scope.CONFIG && !IS_SERVICE) {
+            // These are not errors, because the node may run as another user, or on another machine.
+            Preflight preflight = new Preflight(config);
+            preflight.checkPermissions();
+            warnings.addAll(preflight.problems);
         }
         return warnings;
     }
@@ -88,14 +93,27 @@ final class Preflight {
         run(() -> NodeTls.open(config.cluster()).ifPresent(NodeTls::close));
     }
 
+    private void checkPermissions() {
+        if (!isProvidedBySystemd(config.storage())) {
+            run(() -> DataFolder.requireWritable(config.storage()));
+        }
+        if (!config.web().systemdSocket()) {
+            config.web()
+                    .listenAddresses()
+                    .forEach(address -> run(() -> FreeAddress.requirePermitted("--web.listen-address", address)));
+        }
+        forEachGrpcAddress((flag, address) -> run(() -> FreeAddress.requirePermitted(flag, address)));
+    }
+
     private void checkAddresses() {
         run(() -> HttpServer.requireFree(config.web()));
-        run(() ->
-                FreeAddress.require("--cluster.listen-address", config.cluster().listenAddress()));
-        run(() -> FreeAddress.require("--admin.listen-address", config.cluster().adminListenAddress()));
-        config.otlp()
-                .grpcAddress()
-                .ifPresent(address -> run(() -> FreeAddress.require("--otlp.grpc-listen-address", address)));
+        forEachGrpcAddress((flag, address) -> run(() -> FreeAddress.require(flag, address)));
+    }
+
+    private void forEachGrpcAddress(BiConsumer<String, ListenAddress> action) {
+        action.accept("--cluster.listen-address", config.cluster().listenAddress());
+        action.accept("--admin.listen-address", config.cluster().adminListenAddress());
+        config.otlp().grpcAddress().ifPresent(address -> action.accept("--otlp.grpc-listen-address", address));
     }
 
     private void checkDataFolder(boolean withContent) throws IOException, InterruptedException {

@@ -44,9 +44,9 @@ final class ServeCommand {
     static void run(List<String> arguments) {
         if (arguments.stream().anyMatch(HELP::contains)) {
             System.out.print("usage: quorumgate serve [--check[=config|addresses]] [flags]\n\n"
-                    + "--check reports everything that would stop a start, and starts nothing. --check=config reads only the flags\n"
-                    + "and the files that they name, so it works while the node runs. --check=addresses also tries the addresses.\n"
-                    + "Without flags, the command of a package checks the settings of the systemd service.\n\n"
+                    + "--check reports everything that would prevent a start, without starting a node. --check=config checks only the flags,\n"
+                    + "their files and the permissions, so it works while the node runs. --check=addresses also checks that the ports are free.\n"
+                    + "Without other flags, an installed package checks the settings of the systemd service.\n\n"
                     + flagsText());
             return;
         }
@@ -72,6 +72,9 @@ final class ServeCommand {
             Preflight.warnings(config, check.get())
                     .forEach(warning -> System.err.println("quorumgate serve: warning: " + warning));
             problems.forEach(problem -> System.err.println("quorumgate serve: " + problem));
+            if (problems.isEmpty()) {
+                System.err.println("quorumgate serve: the check passed");
+            }
             System.exit((problems.isEmpty() ? NodeExitCode.STOPPED : NodeExitCode.CANNOT_START).number());
         }
         // A member may return under its DNS name at another address, and Java would use the old address forever.

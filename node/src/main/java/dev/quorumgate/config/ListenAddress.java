@@ -19,6 +19,9 @@ public record ListenAddress(String host, int port) {
     /** The beginning of {@link #refusal} if another process uses the port. */
     public static final String IN_USE = "Address already in use";
 
+    private static final String DENIED = "Permission denied";
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
+
     private static final Pattern FORM = Pattern.compile("(\\[([^\\]]*)\\]|[^:\\[\\]]*):(\\d{1,5})");
 
     /** Parses {@code host:port}, {@code :port} or {@code [ipv6]:port}. */
@@ -71,6 +74,24 @@ public record ListenAddress(String host, int port) {
         }
     }
 
+    /**
+     * Like {@link #tryToListen}, but the port may be in use. The kernel checks the permission first.
+     *
+     * @throws IOException if this process may not use the port, or the host is not this machine
+     */
+    public void requirePermitted() throws IOException {
+        new ListenAddress(host, 0).tryToListen();
+        try {
+            if (port < FIRST_UNPRIVILEGED_PORT) {
+                tryToListen();
+            }
+        } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains(DENIED)) {
+                throw e;
+            }
+        }
+    }
+
     /** {@code host:port}, IPv6 in brackets. */
     @Override
     public String toString() {
@@ -81,6 +102,12 @@ public record ListenAddress(String host, int port) {
     public static String refusal(String system) {
         if (system.contains("Cannot assign requested address")) {
             return "Cannot assign requested address; this machine has no such address, choose one of its own";
+        }
+        if (system.contains(DENIED)) {
+            return DENIED
+                    + "; a port below 1024 needs the capability CAP_NET_BIND_SERVICE. Choose a higher port, or run"
+                    + " 'systemctl edit quorumgate' and add these lines under [Service]: AmbientCapabilities=CAP_NET_BIND_SERVICE,"
+                    + " CapabilityBoundingSet=CAP_NET_BIND_SERVICE and PrivateUsers=no";
         }
         // some libraries add calls and error numbers to the message
         String reason = system.contains(IN_USE) ? IN_USE : system;

@@ -99,7 +99,7 @@ class WrongStartTest {
             bad.start();
 
             assertThat(good.awaitExit()).isZero();
-            assertThat(good.log().lines()).isEmpty();
+            assertThat(good.log().lines()).containsExactly("quorumgate serve: the check passed");
             assertThat(run.folder("data")).isEmptyDirectory();
             assertRefuses(
                     bad,
@@ -239,7 +239,8 @@ class WrongStartTest {
 
         assertThat(check.awaitExit()).isZero();
         assertThat(check.log().lines())
-                .singleElement()
+                .hasSize(2)
+                .first()
                 .asString()
                 .contains("warning: data folder '" + folder + "' is not writable");
     }

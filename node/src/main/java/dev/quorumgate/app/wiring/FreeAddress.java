@@ -17,6 +17,15 @@ public final class FreeAddress {
         }
     }
 
+    /** Fails if this process could not listen on the address even if it were free. */
+    public static void requirePermitted(String flag, ListenAddress address) throws IOException {
+        try {
+            address.requirePermitted();
+        } catch (IOException | RuntimeException e) {
+            throw refusal(flag, address, e);
+        }
+    }
+
     /** The error for an address that is not free. */
     public static IOException refusal(String flag, ListenAddress address, Exception cause) {
         String reason = address.toSocketAddress().isUnresolved()
