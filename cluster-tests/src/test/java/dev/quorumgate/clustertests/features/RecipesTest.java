@@ -106,7 +106,10 @@ class RecipesTest {
             recipes.add(new Recipe("the ping with a schedule", List.of(shell), block("schedules.md", "sh")));
             recipes.add(new Recipe("the ping with a schedule", List.of(shell, "-e"), block("schedules.md", "sh")));
             recipes.add(new Recipe("the CronJob", List.of(shell), scriptOfTheCronJob()));
-            recipes.add(new Recipe("the line of the README", List.of(shell), lineWithAJob("../README.md")));
+            recipes.add(new Recipe(
+                    "the line of the README",
+                    List.of(shell),
+                    firstLine("../README.md", line -> line.contains("/ping/")).replace("sleep 1;", "backup.sh;")));
             recipes.add(new Recipe("the line of the API", List.of(shell), lineWithAJob("http-api.md")));
         }
         return recipes;
