@@ -42,7 +42,6 @@ class GuideTest {
     private static final String MEMBERS = "docs/operating/members.md";
     private static final String RECOVERY = "docs/operating/recovery.md";
     private static final String UPGRADES = "docs/operating/upgrades.md";
-    private static final String RULES = "access: [{user: batch, may: [push, delete]}, {user: prometheus, may: scrape}]";
 
     private static final List<String> IN_SERVICE_TEST = List.of(
             "If a node waits",
@@ -52,12 +51,14 @@ class GuideTest {
             "Upgrading",
             "Replace a member",
             "From one node to three",
-            "Scheduled backups");
+            "Scheduled backups",
+            "Restore a cluster",
+            "Ports below 1024");
     private static final List<String> IN_TRY_DEB = List.of("Thread dumps, heap dumps and profiles");
     private static final List<String> HERE = List.of(
             "Operating Quorumgate",
             "Start a cluster",
-            "Each day",
+            "Routine checks",
             "One node is down",
             "A node that is cut off",
             "Stopping and restarting",
@@ -66,7 +67,7 @@ class GuideTest {
             "Take a backup and rehearse a restore",
             "The majority is lost",
             "All addresses change",
-            "Wiped by mistake",
+            "Recover deleted groups",
             "A clock that is wrong",
             "A disk fills up",
             "Compare the data of the members");
@@ -119,7 +120,7 @@ class GuideTest {
         machines.require(
                 OPERATOR,
                 "scp monday.qgb host1: && ssh host1 sudo install -D -m 600 -t /var/backups/quorumgate monday.qgb");
-        new Procedure(machines, BACKUPS, "Wiped by mistake").rest("host1");
+        new Procedure(machines, BACKUPS, "Recover deleted groups").rest("host1");
         assertThat(scrape(machines, "host3")).contains(series("etl", 3), series("db", 5));
         new Procedure(machines, OPERATING, "Compare the data of the members").rest(OPERATOR);
     }
@@ -131,7 +132,7 @@ class GuideTest {
         push(machines, "host1", "etl", 4);
         down.rest("host3");
         assertThat(scrape(machines, "host3")).contains(series("etl", 4));
-        assertThat(new Procedure(machines, OPERATING, "Each day").rest(OPERATOR))
+        assertThat(new Procedure(machines, OPERATING, "Routine checks").rest(OPERATOR))
                 .contains(HOSTS);
     }
 
@@ -207,7 +208,7 @@ class GuideTest {
                         "host1",
                         "sudo quorumgate backup restore /var/lib/quorumgate.recovered.qgb --storage.path other"
                                 + " --node host1 --members host1"))
-                .contains("add the --web.config.file");
+                .contains("--web.config.file=/etc/quorumgate/web.yml", "--cluster.tls-dir=");
     }
 
     @Tag("long")
@@ -242,7 +243,7 @@ class GuideTest {
 
     private static ManualCluster start(Machines machines) throws Exception {
         ManualCluster cluster = ManualCluster.start(machines);
-        machines.require(OPERATOR, "echo '" + RULES + "' | quorumgate rules apply -");
+
         push(machines, "host1", "etl", 3);
         return cluster;
     }

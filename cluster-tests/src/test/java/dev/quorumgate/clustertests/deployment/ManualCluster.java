@@ -21,7 +21,7 @@ final class ManualCluster {
     /** The commands of step 2: installation, certificates, users, flags and start. */
     private final List<String> onMember;
 
-    private final String check;
+    private final List<String> checkAndRules;
     private final List<String> onBalancer;
     private final List<String> onClient;
 
@@ -33,7 +33,7 @@ final class ManualCluster {
         Procedure start = new Procedure(machines, CLUSTERING, START);
         runAll(OPERATOR, start.take(8));
         this.onMember = start.take(5);
-        this.check = start.take();
+        this.checkAndRules = start.take(2);
         this.onBalancer = start.take(4);
         this.onClient = start.take(2);
         start.end();
@@ -63,7 +63,7 @@ final class ManualCluster {
     }
 
     void check() throws IOException, InterruptedException {
-        machines.require("host1", check);
+        runAll("host1", checkAndRules);
     }
 
     void balance(String host) throws IOException, InterruptedException {

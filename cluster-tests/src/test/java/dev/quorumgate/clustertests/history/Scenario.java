@@ -64,7 +64,7 @@ public final class Scenario {
 
     /** Begins to scrape through the balancer of machines whose nodes were started by commands of the manual. */
     public static Scenario beginBehind(TestRun run, Machines machines) {
-        Gateway balancer = machines.gateway(Machines.GATEWAY);
+        Gateway balancer = machines.scraper(Machines.GATEWAY);
         return new Scenario(
                 run,
                 machines::logs,

@@ -152,8 +152,17 @@ public final class Machines {
 
     /** Port 9091 of a machine or of {@link #GATEWAY}, for a client with the manual's password for {@code batch}. */
     public Gateway gateway(String host) {
+        return client(host, "batch:BATCH_PASSWORD");
+    }
+
+    /** The same for the user {@code prometheus}. */
+    public Gateway scraper(String host) {
+        return client(host, "prometheus:PROMETHEUS_PASSWORD");
+    }
+
+    private Gateway client(String host, String credentials) {
         String address = host.equals(GATEWAY) ? gatewayAddress : address(host);
-        return Gateway.secured(URI.create("https://" + address + ":9091"), "batch:BATCH_PASSWORD");
+        return Gateway.secured(URI.create("https://" + address + ":9091"), credentials);
     }
 
     public void awaitReady(String host) {
