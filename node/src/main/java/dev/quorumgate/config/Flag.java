@@ -13,180 +13,212 @@ import java.util.Optional;
  * ConfigurationPageTest writes the new table for {@code docs/configuration.md}.
  */
 enum Flag {
-    WEB_LISTEN_ADDRESS("--web.listen-address=:9091", "Address to serve HTTP on. Can be given several times."),
+    WEB_LISTEN_ADDRESS(
+            "--web.listen-address=:9091",
+            "HTTP listen address. Repeat the flag for multiple addresses."),
     WEB_SYSTEMD_SOCKET(
             "--web.systemd-socket=false",
-            "Serve HTTP on the socket that systemd passes, instead of --web.listen-address. Only one socket"
-                    + " is supported."),
+            "Use systemd socket activation instead of --web.listen-address. Only one socket is supported."),
     WEB_CONFIG_FILE(
             "--web.config.file=",
-            "File with TLS, passwords, extra headers or a rate limit, in the format of the Prometheus exporters."),
+            "Web configuration file for TLS, basic auth, extra headers and rate limiting, in the"
+                    + " Prometheus exporter format."),
     WEB_PUBLIC_HEALTH(
             "--web.public-health=true",
-            "Answer /-/healthy, /-/ready and /-/leader without a password, so that load balancers need none."),
+            "Serve /-/healthy, /-/ready and /-/leader without authentication, for load balancer health"
+                    + " checks."),
     WEB_TRUSTED_PROXIES(
             "--web.trusted-proxies=",
-            "Addresses or networks of load balancers, such as 10.0.0.5,10.1.0.0/16. For their requests, the address of"
-                    + " the client is taken from X-Forwarded-For."),
+            "Load balancer addresses or networks, such as 10.0.0.5,10.1.0.0/16. For requests from these"
+                    + " addresses, the client address is read from X-Forwarded-For."),
     WEB_CORS_ORIGIN(
             "--web.cors.origin=",
-            "Regular expression for the origins of web pages that may push, such as https://shop.example. It is"
-                    + " fully anchored. Pushes from pages of other origins are then refused."),
-    WEB_TELEMETRY_PATH("--web.telemetry-path=/metrics", "Path of the metrics."),
+            "Fully anchored regular expression for the origins that may push from a browser, such as"
+                    + " https://shop.example. If set, pushes from other origins are rejected."),
+    WEB_TELEMETRY_PATH(
+            "--web.telemetry-path=/metrics",
+            "Path under which to expose metrics."),
     WEB_EXTERNAL_URL(
             "--web.external-url=",
-            "URL under which clients reach this node, if it is behind a proxy. Its path is the default of"
+            "URL at which clients reach this node through a proxy. Its path is the default for"
                     + " --web.route-prefix."),
     WEB_PROMETHEUS_URL(
             "--web.prometheus-url=",
-            "URL under which browsers reach Prometheus. The web pages then link each metric to its graph."),
-    WEB_ROUTE_PREFIX("--web.route-prefix=", "Prefix of all paths. Default: the path of --web.external-url."),
+            "URL at which browsers reach Prometheus. If set, the web UI links each metric to its graph."),
+    WEB_ROUTE_PREFIX(
+            "--web.route-prefix=",
+            "Prefix for all HTTP paths. Defaults to the path of --web.external-url."),
     WEB_ENABLE_LIFECYCLE("--web.enable-lifecycle=false", "Allow PUT and POST /-/quit, which stop this node."),
     WEB_ENABLE_ADMIN_API(
             "--web.enable-admin-api=false",
             "Allow requests that delete all groups: PUT /api/v1/admin/wipe and DELETE /api/v2/groups?all=true."),
     PERSISTENCE_FILE(
             "--persistence.file=",
-            "File of a Pushgateway. A node with a new data folder takes over its groups, once. The file is never changed."),
+            "Pushgateway persistence file to migrate. The node imports it once, when the data directory"
+                    + " is new, and never modifies it."),
     PERSISTENCE_INTERVAL(
             "--persistence.interval=5m",
-            "Accepted for compatibility with the Pushgateway, without effect. Every push is on disk before"
-                    + " it is answered."),
+            "Ignored; accepted for Pushgateway compatibility. Every push is written to disk before it is"
+                    + " acknowledged."),
     STORAGE_PATH(
             "--storage.path=./data",
-            "Data folder. With --persistence.file=FILE, the default is FILE.quorumgate, unless ./data is in use."),
+            "Data directory. With --persistence.file=FILE, the default is FILE.quorumgate, unless ./data"
+                    + " is in use."),
     STORAGE_RESERVE(
             "--storage.reserve=256MiB",
-            "Disk space to keep free. With less, the node raises the alarm NOSPACE. Pushes are refused when"
-                    + " too few members have enough space."),
+            "Minimum free disk space. Below this value, the node raises the NOSPACE alarm. Pushes are"
+                    + " rejected unless a majority of members have enough space."),
     STORAGE_TRASH_SIZE(
             "--storage.trash-size=256MiB",
-            "Room for deleted groups, which can be restored for a day. They also stay in memory, and get at most a"
-                    + " sixteenth of the smallest heap. 0 deletes at once. The value of the leader applies."),
+            "Maximum size of the trash, which keeps deleted groups restorable for a day. The trash is"
+                    + " held in memory, and also limited to 1/16 of the smallest member's heap. 0 disables it. The"
+                    + " leader's value applies."),
     BACKUP_PATH(
             "--backup.path=",
-            "Folder for scheduled backups. It must exist, and nodes may share it. Without this flag, the node takes none."),
+            "Directory for scheduled backups. It must exist, and nodes may share it. If unset, scheduled"
+                    + " backups are disabled."),
     BACKUP_INTERVAL("--backup.interval=6h", "Time between scheduled backups, such as 1h or 1d."),
-    BACKUP_KEEP("--backup.keep=28", "Number of scheduled backups of this node to keep in --backup.path."),
+    BACKUP_KEEP(
+            "--backup.keep=28",
+            "Number of this node's scheduled backups to keep in --backup.path."),
     BACKUP_RESTORE_FROM(
             "--backup.restore-from=",
-            "Backup file with which a new cluster begins, the same on all members. It has no effect on a node that has data,"
-                    + " or that joins a cluster."),
+            "Backup file from which to bootstrap a new cluster. Use the same backup on all members."
+                    + " Ignored if the node already has data or is joining a cluster."),
     CLUSTER_NODE_ID(
             "--cluster.node-id=n1",
-            "Name of this node. With --cluster.initial-members, the default is the member on this machine. With"
-                    + " --cluster.join, it is the host of this node, unless a flag gives its address as HOST:PORT."),
+            "Name of this node. With --cluster.initial-members, defaults to the entry that matches this"
+                    + " machine. With --cluster.join, defaults to this node's host, unless a flag sets the node's"
+                    + " address as HOST:PORT."),
     CLUSTER_INITIAL_MEMBERS(
             "--cluster.initial-members=",
-            "Members of a new cluster, the same list on each node: host1,host2,host3. Each one is"
-                    + " [NAME=]HOST[:RAFTPORT[:ADMINPORT]]. The defaults are the host as the name, 9191, and the Raft port plus one."
-                    + " Without this flag, the node starts a cluster of its own. After the first start, the list only provides"
-                    + " the name and the address of this node."),
+            "Members of a new cluster, such as host1,host2,host3. Use the same list on every node. Each"
+                    + " entry is [NAME=]HOST[:RAFTPORT[:ADMINPORT]]. NAME defaults to HOST, RAFTPORT to 9191, and"
+                    + " ADMINPORT to RAFTPORT+1. If unset, the node bootstraps a single-node cluster. After the"
+                    + " first start, the list only provides this node's name and address."),
     CLUSTER_JOIN(
             "--cluster.join=",
-            "Wait to be added to a running cluster: some of its members, HOST[:ADMINPORT],... If"
-                    + " --cluster.initial-members is also given, it only provides the address of this node. Keep the"
-                    + " flag when the node has become a member."),
+            "Members of a running cluster to join, as a comma-separated list of HOST[:ADMINPORT]. The"
+                    + " node waits until it is added. With this flag, --cluster.initial-members only provides this"
+                    + " node's address. Keep the flag after the node has joined."),
     CLUSTER_AUTO_JOIN(
             "--cluster.auto-join=false",
-            "Act as with --cluster.join if one of --cluster.initial-members belongs to a cluster that began without this"
-                    + " data folder. The list must then name all current members, on each node."),
+            "Join instead of bootstrapping if a node in --cluster.initial-members already belongs to a"
+                    + " cluster that was formed without this data directory. On every node,"
+                    + " --cluster.initial-members must list all current members."),
     CLUSTER_LISTEN_ADDRESS(
             "--cluster.listen-address=127.0.0.1:9191",
-            "Address for Raft traffic. In a cluster, the default is the address by which the other members know"
-                    + " this node. It is all interfaces if this machine resolves that host name to loopback, or is behind NAT."),
+            "Listen address for Raft traffic. In a cluster, defaults to this node's advertised address,"
+                    + " or to all interfaces if that address resolves to loopback locally or is behind NAT."),
     CLUSTER_ADVERTISE_ADDRESS(
             "--cluster.advertise-address=",
-            "Raft address that other nodes use: HOST[:PORT]. It opens the ports of a single node to further members."
-                    + " --cluster.initial-members sets it, and with --cluster.join the default is this machine."),
+            "Raft address advertised to other nodes, as HOST[:PORT]. Set it on a single node to let new"
+                    + " members connect. Defaults to this node's entry in --cluster.initial-members, or to this"
+                    + " machine with --cluster.join."),
     CLUSTER_TLS_DIR(
             "--cluster.tls-dir=",
-            "Folder with tls.crt, tls.key and ca.crt, as 'quorumgate tls node' creates it. It turns on mutual TLS,"
-                    + " and sets the defaults of the next three flags."),
+            "Directory containing tls.crt, tls.key and ca.crt, as created by 'quorumgate tls node'."
+                    + " Enables mutual TLS, and provides the defaults for --cluster.tls-cert-file,"
+                    + " --cluster.tls-key-file and --cluster.tls-ca-file."),
     CLUSTER_TLS_CERT_FILE(
             "--cluster.tls-cert-file=",
-            "Certificate chain (PEM) for connections between nodes. Together with the next two flags, it"
-                    + " turns on mutual TLS."),
-    CLUSTER_TLS_KEY_FILE("--cluster.tls-key-file=", "Private key (PEM) of --cluster.tls-cert-file."),
+            "Certificate chain (PEM) for mutual TLS between nodes. Requires --cluster.tls-key-file and"
+                    + " --cluster.tls-ca-file."),
+    CLUSTER_TLS_KEY_FILE(
+            "--cluster.tls-key-file=",
+            "Private key (PEM) for --cluster.tls-cert-file."),
     CLUSTER_TLS_CA_FILE(
             "--cluster.tls-ca-file=",
-            "Certificate authorities (PEM) that sign the certificates of members. The node reloads all three"
+            "CA certificates (PEM) for verifying members. The node reloads the certificate, key and CA"
                     + " files when they change."),
     ADMIN_LISTEN_ADDRESS(
             "--admin.listen-address=127.0.0.1:9192",
-            "Address of the admin port, which operators and the other nodes use. In a cluster, the default"
-                    + " is chosen like that of --cluster.listen-address."),
+            "Listen address for the admin API, used by operators and other nodes. In a cluster, the"
+                    + " default is chosen as for --cluster.listen-address."),
     ADMIN_ADVERTISE_ADDRESS(
             "--admin.advertise-address=",
-            "Admin address that other nodes use, if it is not the port of --admin.listen-address on the host"
-                    + " of --cluster.advertise-address. The host must be the same as there. In a cluster,"
-                    + " --cluster.initial-members sets it."),
+            "Admin address advertised to other nodes. Its host must match --cluster.advertise-address."
+                    + " The port defaults to the one in --cluster.initial-members, or else in"
+                    + " --admin.listen-address."),
     ADMIN_TLS_CERT_FILE(
             "--admin.tls-cert-file=",
-            "Like --cluster.tls-cert-file, for the admin port. Default: the files of --cluster.tls-*."),
-    ADMIN_TLS_KEY_FILE("--admin.tls-key-file=", "Private key (PEM) of --admin.tls-cert-file."),
-    ADMIN_TLS_CA_FILE("--admin.tls-ca-file=", "Certificate authorities (PEM) that sign the certificates of operators."),
+            "Certificate chain (PEM) for the admin port. By default, the admin port uses the"
+                    + " --cluster.tls-* files."),
+    ADMIN_TLS_KEY_FILE(
+            "--admin.tls-key-file=",
+            "Private key (PEM) for --admin.tls-cert-file."),
+    ADMIN_TLS_CA_FILE(
+            "--admin.tls-ca-file=",
+            "CA certificates (PEM) for verifying operators."),
     SHUTDOWN_DELAY(
             "--shutdown.delay=3s",
-            "How long a node keeps serving after it is told to stop, while /-/ready returns 503 and load"
-                    + " balancers switch to other nodes. A single node stops at once."),
+            "How long a node keeps serving after a shutdown request. Meanwhile, /-/ready returns 503 so"
+                    + " that load balancers fail over. A single node stops immediately."),
     PUSH_DISABLE_CONSISTENCY_CHECK(
             "--push.disable-consistency-check=false",
-            "Do not check pushes against other groups, and answer them with 202. Conflicting metrics are"
-                    + " stored, but left out of scrapes."),
+            "Do not check pushes for conflicts with other groups, and return 202 instead of 200."
+                    + " Conflicting metrics are stored, but omitted from scrapes."),
     PUSH_ENABLE_UTF8_NAMES(
             "--push.enable-utf8-names=false",
-            "Accept any UTF-8 characters in names of metrics and labels. In paths, such names can also be"
-                    + " written with the prefix U__. Protobuf bodies need no flag."),
+            "Accept any UTF-8 characters in metric and label names. In URL paths, names can also use U__"
+                    + " escaping. Protobuf bodies do not need this flag."),
     PUSH_DROP_TIMESTAMPS(
             "--push.drop-timestamps=false",
-            "Remove the timestamps of pushed samples. Without this flag, a push with a timestamp is refused."),
+            "Strip timestamps from pushed samples instead of rejecting the push."),
     PUSH_MAX_BODY_SIZE(
             "--push.max-body-size=64MiB",
-            "Maximum size of a push, before and after decompression. The heap can set a lower limit. If you give this flag, use one value on all nodes; each then reserves twice that size for its log."),
+            "Maximum push size, before and after decompression. A small heap lowers the limit. If you set"
+                    + " this flag, use the same value on all nodes. Each node then reserves twice this size for its"
+                    + " Raft log buffer."),
     PUSH_TIMEOUT(
             "--push.timeout=6s",
-            "How long to hold a push while the cluster stores nothing, as during an election, before the answer is"
-                    + " 503 or 504. Once there has been no leader for this long, new pushes are held for 1 s only."),
+            "How long a push waits while the cluster cannot commit, as during an election, before it"
+                    + " fails with 503 or 504. Once there has been no leader for this long, new pushes wait only 1"
+                    + " s."),
     OTLP_GRPC_LISTEN_ADDRESS(
             "--otlp.grpc-listen-address=",
-            "Address for OTLP over gRPC, such as :4317. It has the passwords and the TLS of --web.config.file. Without"
-                    + " this flag, OTLP is accepted only over HTTP."),
+            "Listen address for OTLP over gRPC, such as :4317. Uses the authentication and TLS settings"
+                    + " in --web.config.file. If unset, OTLP is accepted only over HTTP."),
     OTLP_SENDER_MEMORY(
             "--otlp.sender-memory=16MiB",
-            "Memory for the last values of the processes that export over OTLP. When it is full, the oldest are"
-                    + " forgotten. They get less in a small heap. Use the same value on all nodes."),
+            "Memory for tracking the last values that each process exported over OTLP. When it is full,"
+                    + " the oldest processes are evicted. A small heap lowers the limit. Use the same value on all"
+                    + " nodes."),
     LIMIT_GROUPS("--limit.groups=0", "Maximum number of stored groups. 0 means no limit."),
     LIMIT_SERIES(
             "--limit.series=0",
-            "Maximum number of stored series, including the two time series that the gateway adds to each"
-                    + " group. 0 means no limit."),
+            "Maximum number of stored series, including each group's push_time_seconds and"
+                    + " push_failure_time_seconds. 0 means no limit."),
     LIMIT_SERIES_PER_PUSH("--limit.series-per-push=0", "Maximum number of series in one push. 0 means no limit."),
     LIMIT_LABELS(
             "--limit.labels=0",
-            "Maximum number of labels of a series, including the grouping labels. 0 means no limit."),
+            "Maximum number of labels per series, including the grouping labels. 0 means no limit."),
     LIMIT_LABEL_NAME_LENGTH(
             "--limit.label-name-length=0", "Maximum length of a label name in bytes. 0 means no limit."),
     LIMIT_LABEL_VALUE_LENGTH(
             "--limit.label-value-length=0", "Maximum length of a label value in bytes. 0 means no limit."),
     SCRAPE_TIMEOUT(
             "--scrape.timeout=5s",
-            "How long a scrape may wait for a majority to confirm that this node is up to date."),
+            "How long a scrape may wait for a quorum to confirm that this node is up to date."),
     SCRAPE_MAX_STALENESS(
             "--scrape.max-staleness=0s",
-            "How long a node without a majority keeps serving its last state, marked as stale. With 0s, such"
-                    + " scrapes fail with 503."),
+            "How long a node keeps serving its last state, marked as stale, after loss of quorum. With"
+                    + " 0s, scrapes fail with 503 without quorum."),
     RAFT_ELECTION_TIMEOUT(
             "--raft.election-timeout=1s",
             "Maximum time without a message from the leader before a follower starts an election. Lower it"
                     + " only on hosts with little load."),
     RAFT_SNAPSHOT_ENTRIES(
-            "--raft.snapshot-entries=20000", "Number of log entries after which the node takes a snapshot."),
+            "--raft.snapshot-entries=20000",
+            "Number of new Raft log entries that triggers a snapshot."),
     RAFT_SNAPSHOT_LOG_SIZE(
-            "--raft.snapshot-log-size=64MiB", "Size of log entries after which the node takes a snapshot."),
+            "--raft.snapshot-log-size=64MiB",
+            "Total size of new Raft log entries that triggers a snapshot."),
     LOG_LEVEL("--log.level=info", "Log level: debug, info, warn or error."),
     LOG_FORMAT("--log.format=logfmt", "Log format: logfmt or json."),
-    LOG_ACCESS("--log.access=false", "Log each HTTP request, at the level info.");
+    LOG_ACCESS(
+            "--log.access=false",
+            "Log each HTTP request at info level.");
 
     static final String ENVIRONMENT_PREFIX = "QUORUMGATE_";
 
@@ -229,7 +261,7 @@ enum Flag {
         return defaultValue.equals("true") || defaultValue.equals("false");
     }
 
-    /** Whether the value names a file or a folder. */
+    /** Whether the value names a file or a directory. */
     boolean isPath() {
         return this == BACKUP_RESTORE_FROM || flagName.matches(".*(\\.path|file|dir)");
     }
