@@ -70,7 +70,7 @@ class ArchitectureTest {
 
     private static final Path SOURCES = Path.of("src/main/java/dev/quorumgate");
 
-    /** From the ground up: a room uses only those before it. */
+    /** The top-level packages, lowest first. Each depends only on the packages before it. */
     private static final List<String> ROOMS =
             List.of("common", "metrics", "state", "storage", "cluster", "config", "gateway", "http", "admin", "app");
 

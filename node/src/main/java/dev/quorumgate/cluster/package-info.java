@@ -1,4 +1,4 @@
-/** Members and replication. The rooms after this one write and read through {@code log}, and do not use Ratis. */
+/** Members and replication. Higher-level packages write and read through {@code log}, and do not use Ratis. */
 @NullMarked
 package dev.quorumgate.cluster;
 

@@ -1,4 +1,4 @@
-/** Implements the interfaces of one room with the parts of others. */
+/** Implements the interfaces of one top-level package with classes from the others. */
 @NullMarked
 package dev.quorumgate.app.wiring;
 
