@@ -71,7 +71,7 @@ class ArchitectureTest {
     private static final Path SOURCES = Path.of("src/main/java/dev/quorumgate");
 
     /** The top-level packages, lowest first. Each depends only on the packages before it. */
-    private static final List<String> ROOMS =
+    private static final List<String> PACKAGES =
             List.of("common", "metrics", "state", "storage", "cluster", "config", "gateway", "http", "admin", "app");
 
     private static final String[] STATE_MACHINE = ours("state", "metrics.model", "metrics.sum", "common.tree");
@@ -89,19 +89,19 @@ class ArchitectureTest {
     private static final int PACKAGE_FILES_MAX = 30;
 
     @Test
-    void thereAreTenRooms() throws IOException {
+    void thereAreTenTopLevelPackages() throws IOException {
         try (Stream<Path> entries = Files.list(SOURCES)) {
-            assertThat(entries.map(entry -> entry.getFileName().toString())).containsExactlyInAnyOrderElementsOf(ROOMS);
+            assertThat(entries.map(entry -> entry.getFileName().toString())).containsExactlyInAnyOrderElementsOf(PACKAGES);
         }
     }
 
     @Test
-    void aRoomUsesOnlyTheRoomsBeforeIt() {
-        for (int i = 1; i < ROOMS.size(); i++) {
+    void aPackageUsesOnlyThePackagesBeforeIt() {
+        for (int i = 1; i < PACKAGES.size(); i++) {
             noClasses()
-                    .that(resideInAnyPackage(ours(ROOMS.subList(0, i).toArray(String[]::new))))
+                    .that(resideInAnyPackage(ours(PACKAGES.subList(0, i).toArray(String[]::new))))
                     .should()
-                    .dependOnClassesThat(resideInAnyPackage(ours(ROOMS.get(i))))
+                    .dependOnClassesThat(resideInAnyPackage(ours(PACKAGES.get(i))))
                     .check(CLASSES);
         }
     }
