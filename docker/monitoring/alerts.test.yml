@@ -581,7 +581,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info, schedule_origin: learned, job: quorumgate-nodes, pushed_job: flink, instance: w1, problem_id: '1'}
             exp_annotations:
-              summary: The job flink is overdue on w1, by its learned interval.
+              summary: The job flink is overdue on w1, based on its learned interval.
               description: a run was due
               job_url: http://localhost:9091/job?name=flink
               runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobOverdue.md
@@ -615,7 +615,7 @@ tests:
           - exp_labels: {severity: warning, job: quorumgate-nodes, rule: "1", match: "{}", limit: max_groups}
             exp_annotations:
               summary: Quorumgate has reached the limit max_groups of rule 1 {}.
-              description: Pushes that need more groups or series are refused, and their metrics are missing from Prometheus. Other pushes go on.
+              description: Pushes that add groups or series are rejected, and their metrics are missing from Prometheus. Other pushes succeed.
               runbook_url: https://host1/gateway/docs?page=docs/runbooks/QuorumgateLimitReached.md
   - name: a push does not fit below the limit of a flag
     interval: 1m
@@ -639,7 +639,7 @@ tests:
           - exp_labels: {severity: warning, job: quorumgate-nodes}
             exp_annotations:
               summary: Quorumgate has reached a limit.
-              description: Pushes that need more groups or series are refused, and their metrics are missing from Prometheus. Other pushes go on.
+              description: Pushes that add groups or series are rejected, and their metrics are missing from Prometheus. Other pushes succeed.
               runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateLimitReached.md
   - name: runbooks are on a target, then on a node that answers, then on the one that has answered
     interval: 1m
