@@ -20,19 +20,19 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class ManPage {
     private static final String HEAD = """
             .SH NAME
-            quorumgate \\- replicated Pushgateway for Prometheus
+            quorumgate \\- highly available, drop-in Prometheus Pushgateway
             .SH SYNOPSIS
             .B quorumgate
             [\\fBserve\\fR] [\\fIflags\\fR]
             .br
             .B quorumgate
-            .I verb
+            .I command
             [\\fIflags\\fR]
             .SH DESCRIPTION
-            The place where batch jobs leave their metrics for Prometheus. It speaks the HTTP API of the Pushgateway, and runs as one node or as
-            three or five equal ones.
+            Quorumgate is a highly available, drop-in Prometheus Pushgateway with TTL, aggregation, OTLP and cron monitoring.
+            Batch jobs push their metrics to it, and Prometheus scrapes them. It runs as a single node or as a cluster of three or five nodes.
             .PP
-            \\fBquorumgate serve\\fR runs a node. The other verbs ask a running cluster, or work on its files.
+            \\fBquorumgate serve\\fR runs a node. The other commands administer a running cluster, or work on its files offline.
             """;
 
     /** Of the Debian package, which alone has this page. */
@@ -40,13 +40,13 @@ final class ManPage {
             .SH FILES
             .TP
             /etc/quorumgate/flags
-            Flags of the node that runs as a service.
+            The flags file for the systemd service.
             .TP
             /etc/default/quorumgate
-            Its environment variables.
+            Environment variables for the service.
             .TP
             /var/lib/quorumgate
-            Its data.
+            The service's data directory.
             .TP
             /usr/share/doc/quorumgate/docs/operating.md
             The operator's guide.
@@ -88,13 +88,13 @@ final class ManPage {
                 }
             }
         }
-        out.println(".SH FLAGS OF MOST COMMANDS");
+        out.println(".SH SHARED FLAGS");
         common.forEach(out::print);
-        out.println(".SH FLAGS OF A NODE");
-        out.println("Each with its default, and the environment variable that sets it, too.");
+        out.println(".SH NODE FLAGS");
+        out.println("Each flag is shown with its default value and its environment variable.");
         FlagHelp.text().lines().forEach(this::flagOfNode);
         out.println(".SH EXIT STATUS");
-        out.println("0 when it is done. The operator's guide lists the other codes.");
+        out.println("0 on success. The operator's guide lists the other codes.");
         out.print(FILES);
     }
 

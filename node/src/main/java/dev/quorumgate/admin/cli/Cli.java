@@ -62,35 +62,13 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** The commands for operators: {@code quorumgate VERB}. */
 public final class Cli {
     private static final String NAME = "quorumgate";
 
-    /** The commands in the order of the help text. */
-    private static final List<String> VERBS = List.of(
-            "status",
-            "health",
-            "member",
-            "leader",
-            "drain",
-            "undrain",
-            "snapshot",
-            "verify",
-            "alarm",
-            "job",
-            "group",
-            "rules",
-            "push",
-            "import",
-            "wipe",
-            "top",
-            "doctor",
-            "backup",
-            "recover",
-            "tls",
-            "version",
-            "completion");
+    private static final List<String> VERBS = CommandGroups.commands();
 
     /** A strong reference, so that the level of the logger stays. */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
@@ -139,6 +117,7 @@ public final class Cli {
     /** Building all commands takes longer than running most of them. */
     private static CommandLine treeOf(String... verbs) {
         CommandLine root = new CommandLine(new Root());
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
         for (String verb : verbs) {
             root.addSubcommand(verb, verb(verb));
         }
@@ -182,7 +161,7 @@ public final class Cli {
             case "group" ->
                 VerbGroup.of(
                         name,
-                        "List, show, delete and restore groups and their series.",
+                        "List, show, delete and restore metric groups and their series.",
                         List.of(
                                 new GroupListVerb(),
                                 new GroupGetVerb(),
@@ -192,7 +171,7 @@ public final class Cli {
             case "rules" ->
                 VerbGroup.of(
                         name,
-                        "Manage expiry, limits, aggregation and access.",
+                        "Manage the rules for TTL, limits, schedules, aggregation and access.",
                         List.of(new RulesGetVerb(), new RulesDiffVerb(), new RulesApplyVerb()));
             case "push" -> new CommandLine(new PushVerb());
             case "wipe" -> new CommandLine(new WipeVerb());
@@ -210,7 +189,7 @@ public final class Cli {
             case "recover" ->
                 VerbGroup.of(
                         name,
-                        "Start a new cluster after the loss of a majority.",
+                        "Start a new cluster after a permanent loss of quorum.",
                         List.of(new RecoverPlanVerb(), new RecoverApplyVerb()));
             case "tls" ->
                 VerbGroup.of(
@@ -273,14 +252,16 @@ public final class Cli {
 
     @CommandLine.Command(
             name = NAME,
+            header = "Quorumgate is a highly available, drop-in Prometheus Pushgateway"
+                    + " with TTL, aggregation, OTLP and cron monitoring.%n",
             synopsisHeading = "usage: ",
             customSynopsis = {
                 "quorumgate COMMAND [flags]  administer a cluster",
                 "       quorumgate [serve] [flags]  run a node"
             },
-            commandListHeading = "%nCommands:%n",
+            commandListHeading = "",
             footer =
-                    "%n'quorumgate COMMAND --help' shows the flags of a command, 'quorumgate serve --help' those of a node.",
+                    "%nRun 'quorumgate COMMAND --help' for a command's flags, or 'quorumgate serve --help' for the node flags.",
             usageHelpWidth = 120)
     private static final class Root implements Runnable {
         @CommandLine.Spec

@@ -1,0 +1,35 @@
+package dev.quorumgate.admin.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+class CommandGroupsTest {
+    private static final Pattern GROUP = Pattern.compile("(?m)^\\w.* Commands:\n((?:  .*\n)+)");
+
+    @Test
+    void everyCommandIsInExactlyOneGroup() {
+        List<String> groups = GROUP.matcher(Cli.usage())
+                .results()
+                .map(group -> group.group(1))
+                .toList();
+
+        assertThat(groups).hasSizeGreaterThan(1);
+        assertThat(groups.stream()
+                        .flatMap(String::lines)
+                        .map(line -> line.strip().split(" ", 2)[0]))
+                .containsExactlyInAnyOrderElementsOf(Cli.tree().getSubcommands().keySet());
+    }
+
+    @Test
+    void theHelpStartsWithWhatTheProductIs() {
+        assertThat(Cli.usage()).startsWith("Quorumgate is a highly available, drop-in Prometheus Pushgateway");
+    }
+
+    @Test
+    void noLineIsWiderThanTheHelpOfACommand() {
+        assertThat(Cli.usage().lines()).allMatch(line -> line.length() <= 120);
+    }
+}
