@@ -194,8 +194,8 @@ final class NodeAssembly implements Closeable {
         logAddresses(config.cluster());
         Optional<NodeTls> tls = NodeTls.open(config.cluster());
         tls.ifPresent(each -> parts.opened("certificates", each));
-        DataFolder folder =
-                parts.opened("data folder", DataFolder.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
+        DataFolder folder = parts.opened(
+                "data directory", DataFolder.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
         data = folder;
         FirstRestore.clearInterrupted(config, folder);
         DiskWatch.requireRoom(config.storage(), config.storageReserveBytes());
@@ -396,7 +396,7 @@ final class NodeAssembly implements Closeable {
                 folder.markStopping();
             }
         } catch (IOException e) {
-            logger.debug("a node that is started on this data folder now will refuse to wait", e);
+            logger.debug("cannot mark the data directory as stopping, so a new process will not wait for it", e);
         }
     }
 

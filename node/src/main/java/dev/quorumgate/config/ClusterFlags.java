@@ -101,10 +101,10 @@ final class ClusterFlags {
     List<String> warnings(NodeConfig.Cluster cluster) {
         List<String> warnings = new ArrayList<>();
         if (values.isGiven(Flag.CLUSTER_NODE_ID) && cluster.isAlone()) {
-            warnings.add(
-                    Flag.CLUSTER_NODE_ID + " is given without " + Flag.CLUSTER_INITIAL_MEMBERS + " or "
-                            + Flag.CLUSTER_JOIN
-                            + ": unless its data folder belongs to a cluster, this node is a gateway of its own and shares nothing with other nodes");
+            warnings.add(Flag.CLUSTER_NODE_ID + " is set without " + Flag.CLUSTER_INITIAL_MEMBERS + " or "
+                    + Flag.CLUSTER_JOIN
+                    + ": unless its data directory belongs to a cluster,"
+                    + " this node runs standalone and shares nothing with other nodes");
         }
         unreachable(Flag.CLUSTER_LISTEN_ADDRESS, cluster.listenAddress(), cluster.self())
                 .ifPresent(warnings::add);
@@ -141,13 +141,13 @@ final class ClusterFlags {
         if (here.size() > 1) {
             problems.add(
                     Flag.CLUSTER_NODE_ID,
-                    "needed, because several members are on this machine; expected one of " + names);
+                    "required, because several members are on this machine; expected one of " + names);
         } else if (here.isEmpty() && join.isEmpty()) {
             problems.add(
                     Flag.CLUSTER_NODE_ID,
-                    "needed, because --cluster.initial-members has neither the name of this machine, '"
+                    "required, because --cluster.initial-members has neither the name of this machine, '"
                             + machine.hostName() + "', nor one of its addresses; expected one of " + names
-                            + ". A further node needs --cluster.join instead");
+                            + ". An additional node needs --cluster.join instead");
         }
         return here.stream().findFirst();
     }
@@ -177,7 +177,7 @@ final class ClusterFlags {
         if (!advertised.isEmpty() && !withPort(advertised, usualPort).equals(listed)) {
             problems.add(
                     flag,
-                    "'" + advertised + "' is not what --cluster.initial-members says of '" + self.name() + "': '"
+                    "'" + advertised + "' differs from the --cluster.initial-members entry for '" + self.name() + "': '"
                             + listed + "'");
         }
     }
@@ -189,7 +189,7 @@ final class ClusterFlags {
         if (reached.isAnywhere() && !join.isEmpty()) {
             problems.add(
                     Flag.CLUSTER_ADVERTISE_ADDRESS,
-                    "needed with --cluster.join: the other members must know where to reach this node");
+                    "required with --cluster.join: the other members must know where to reach this node");
         }
         // a node that listens on all interfaces, without an address for others, is reachable from this machine
         String host = reached.host().isEmpty() ? "127.0.0.1" : reached.host();
@@ -198,7 +198,7 @@ final class ClusterFlags {
             if (adminPort != 0) {
                 problems.add(
                         Flag.ADMIN_LISTEN_ADDRESS,
-                        "needs a port of its own; " + reached.port() + " is that of --cluster.listen-address");
+                        "needs a port of its own; " + reached.port() + " is used by --cluster.listen-address");
             }
             adminPort ^=
                     1; // so that the following checks can continue: a member with the same port for both is refused
@@ -247,7 +247,7 @@ final class ClusterFlags {
         if (!MemberListParser.NODE_NAME.matcher(name).matches()) {
             problems.add(
                     Flag.CLUSTER_NODE_ID,
-                    "expected up to 63 letters, digits, '.', '_' and '-', the first one a letter or digit, got '" + name
+                    "expected up to 63 letters, digits, '.', '_' and '-', starting with a letter or digit, got '" + name
                             + "'");
             return FIRST_NAME;
         }

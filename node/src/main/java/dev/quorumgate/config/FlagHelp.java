@@ -10,11 +10,11 @@ public final class FlagHelp {
 
     private static final String OTHERS = """
               -h, --help
-                  Show this text.
+                  Show this help.
               --version
-                  Show what this program was built from, and what it runs on.
+                  Show the version, the source revision and the Java version.
               @FILE
-                  Take flags from a file, one on each line.
+                  Read flags from a file, one per line.
             """;
 
     /** A flag for tab completion. */

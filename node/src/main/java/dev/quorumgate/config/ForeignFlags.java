@@ -16,7 +16,7 @@ final class ForeignFlags {
     static Optional<String> advice(String name, String value) {
         return switch (name) {
             case "metric.timetolive" -> Optional.of(expiryRule(value));
-            case "web.local-assets" -> Optional.of("the web pages are part of the program; remove the flag");
+            case "web.local-assets" -> Optional.of("the web UI is built in; remove the flag");
             default -> Optional.empty();
         };
     }
@@ -24,10 +24,11 @@ final class ForeignFlags {
     private static String expiryRule(String timeToLive) {
         Optional<Duration> time = Quantities.duration(timeToLive);
         if (time.filter(Duration::isZero).isPresent()) {
-            return "groups do not expire unless a rule says so; remove the flag";
+            return "groups do not expire unless a rule sets expire_after; remove the flag";
         }
         return "a rule replaces this flag: {match: '{}', expire_after: " + (time.isPresent() ? timeToLive : "TIME")
-                + ", keep_push_time: 0s}. Remove the flag, and start the node. Then add the rule to the list 'rules:' of your rules"
-                + " file, or write 'rules: [RULE]' to a new file if there are no rules yet, and run: quorumgate rules apply FILE";
+                + ", keep_push_time: 0s}. Remove the flag, and start the node."
+                + " Then add the rule to the 'rules:' list of your rules file, or write 'rules:"
+                + " [RULE]' to a new file if there are no rules yet, and run: quorumgate rules apply FILE";
     }
 }

@@ -186,7 +186,7 @@ class AdminServiceTest {
                             line.contains("many") && (complete.startsWith("group") || line.startsWith("- job: ")))
                     .hasSize(1001);
         }
-        assertThat(command("group list " + all)).hasSize(102).last().asString().contains("more than these 100 groups");
+        assertThat(command("group list " + all)).hasSize(102).last().asString().contains("only the first 100 groups");
         assertThat(command("group list --limit=1001 " + all)).last().asString().contains("many999");
         assertThat(command("group delete --dry-run " + all)).last().asString().contains("20 of 1001 groups");
         command("group delete --yes " + all);

@@ -152,11 +152,11 @@ class BothPortsTest {
             ANY_JOB      | HEALTHY   | 200 | OK                  | 0 | 0 | deleted        | delete done 3 matching {job!=""}
             GROUPS       | NO_READS  | 503 | UNAVAILABLE         | 5 | 4 | no majority    | ''
             GROUPS       | NO_LEADER | 503 | UNAVAILABLE         | 5 | 4 | no leader      | ''
-            GROUPS       | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | delete unknown 0 matching {job="a"}
+            GROUPS       | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | timed out      | delete unknown 0 matching {job="a"}
             GROUPS       | REJECTING | 400 | INVALID_ARGUMENT    | 2 | 4 | too much work  | ''
             WIPE         | HEALTHY   | 202 | OK                  | 0 | 0 | ''             | wipe done 3 all groups
             WIPE         | NO_LEADER | 503 | UNAVAILABLE         | 5 | 4 | no leader      | ''
-            WIPE         | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | wipe unknown 0 all groups
+            WIPE         | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | timed out      | wipe unknown 0 all groups
             WIPE         | REJECTING | 400 | INVALID_ARGUMENT    | 2 | 4 | too much work  | ''
             SERIES       | HEALTHY   | 200 | OK                  | 0 | 2 | deletion       | delete-series done 2 m in {job="b"}
             SERIES_DRY   | HEALTHY   | 200 | OK                  | 0 | 4 | matching       | ''
@@ -165,10 +165,10 @@ class BothPortsTest {
             WRONG_GROUP  | HEALTHY   | 404 | NOT_FOUND           | 3 | 4 | is no group    | ''
             PUSH_TIME    | HEALTHY   | 400 | INVALID_ARGUMENT    | 2 | 4 | whole group    | ''
             SERIES       | NO_LEADER | 503 | UNAVAILABLE         | 5 | 4 | no leader      | ''
-            SERIES       | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | delete-series unknown 0 m in {job="b"}
+            SERIES       | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | timed out      | delete-series unknown 0 m in {job="b"}
             SERIES       | REJECTING | 413 | FAILED_PRECONDITION | 1 | 4 | too much work  | ''
             RETIRE_CHECK | HEALTHY   | 200 | OK                  | 0 | 2 | deletion       | retire done 1 {job="b"}
-            RETIRE_CHECK | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | retire unknown 0 {job="b"}
+            RETIRE_CHECK | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | timed out      | retire unknown 0 {job="b"}
             RETIRE_DRY   | HEALTHY   | 200 | OK                  | 0 | 4 | matching       | ''
             RETIRE_ONE   | HEALTHY   | 409 | FAILED_PRECONDITION | 6 | 4 | 2 groups match | ''
             RETIRE_NONE  | HEALTHY   | 404 | NOT_FOUND           | 3 | 4 | is no job      | ''
@@ -178,7 +178,7 @@ class BothPortsTest {
             NO_FILTER    | HEALTHY   | 400 | INVALID_ARGUMENT    | 2 | 4 | select groups  | ''
             RESTORE      | REJECTING | 413 | FAILED_PRECONDITION | 1 | 4 | too much work  | ''
             RESTORE      | FULL      | 507 | RESOURCE_EXHAUSTED  | 1 | 4 | stored: full   | ''
-            RESTORE      | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | restore unknown 0 {job="gone"}
+            RESTORE      | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | timed out      | restore unknown 0 {job="gone"}
             """)
     void deletionsAndRestoresAgree(
             Request request,
@@ -301,7 +301,7 @@ class BothPortsTest {
             case HEALTHY -> {}
             case NO_READS -> server.log.failReads(new ReadUnavailableException("no majority"));
             case NO_LEADER -> server.log.failAppends(new NotAppendedException("no leader"));
-            case TIMEOUT -> server.log.failAppends(new OutcomeUnknownException("no answer"));
+            case TIMEOUT -> server.log.failAppends(new OutcomeUnknownException("timed out"));
             case FULL -> server.log.failAppends(new StoreFullException("full"));
             case RACING -> server.log.answerWith(new Outcome.UnexpectedCount(3));
             case REJECTING -> server.log.answerWith(new Outcome.Rejected(Outcome.Cause.TOO_LARGE, "too much work", 0));

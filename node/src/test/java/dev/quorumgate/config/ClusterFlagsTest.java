@@ -107,7 +107,7 @@ class ClusterFlagsTest {
             initial-members=host1;host2           | expected comma-separated [NAME=]HOST
             initial-members=http://host2          | expected comma-separated [NAME=]HOST
             join=9192                             | expected host:port
-            join=192.0.2.1                        | --cluster.advertise-address: needed with --cluster.join
+            join=192.0.2.1                        | --cluster.advertise-address: required with --cluster.join
             tls-dir=                              | is a variable unset?
             """)
     void aMistakeIsNamed(String flags, String message) {

@@ -48,8 +48,8 @@ final class AlarmCalls {
                 throw new SilentMemberException(
                         member.name(),
                         member.adminAddress(),
-                        member.name() + " cannot be asked: "
-                                + view.silent().getOrDefault(member.id(), "it does not answer"));
+                        member.name() + " cannot be queried: "
+                                + view.silent().getOrDefault(member.id(), "it does not respond"));
             }
         }
         boolean isFiltered = !request.getMember().isEmpty() || request.getKind() != AlarmKind.ALARM_KIND_UNSPECIFIED;

@@ -30,7 +30,7 @@ final class BackupCalls {
         if (!turn.tryAcquire()) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(
-                            "this node gives a backup already; ask again when that is done, or ask another node")
+                            "this node is already streaming a backup; retry when it has finished, or use another node")
                     .asRuntimeException();
         }
         try {

@@ -90,8 +90,7 @@ final class DrainCalls {
             logger.atInfo()
                     .addKeyValue("away", String.join(",", away))
                     .addKeyValue("may_stop", String.join(",", stopping))
-                    .log(
-                            "this node continues to run although it is to be stopped: the other nodes are no majority without it");
+                    .log("this node is delaying its shutdown: the other nodes have no quorum without it");
         }
         loggedAway = waits ? away : List.of();
         return reply(before)

@@ -119,13 +119,14 @@ final class GroupCalls {
     static StatusRuntimeException noGroup(Groups view, GroupingKey key) {
         return Errors.notFound("there is no group " + key
                 + (view.hasJob(key.job())
-                        ? "; the job has others: 'group list' shows their labels, and -g NAME=VALUE selects one"
+                        ? "; the job has other groups: 'group list' shows their labels, and -g NAME=VALUE selects one"
                         : ""));
     }
 
     DeleteGroupsReply delete(DeleteGroupsRequest request, CallDeadline deadline) throws Exception {
         if (request.getSelector().isEmpty()) {
-            throw Errors.invalid("a selector is needed, such as {job=\"x\"}; to delete everything there is wipe");
+            throw Errors.invalid(
+                    "a selector is needed, such as {job=\"x\"}; to delete all groups, use 'quorumgate wipe'");
         }
         GroupDeletion deletion = new GroupDeletion(
                 new Search(selector(request.getSelector()), List.of()),
@@ -172,7 +173,7 @@ final class GroupCalls {
         if (!request.getClusterId().equals(admin.clusterId())) {
             throw new RefusedException(
                     request.getClusterId().isEmpty()
-                            ? "deleting all groups needs the id of the cluster"
+                            ? "deleting all groups requires the cluster id"
                             : "'" + request.getClusterId() + "' is not the id of this cluster",
                     Optional.empty(),
                     "use --cluster-id=ID; 'quorumgate status' shows the id",
@@ -233,7 +234,7 @@ final class GroupCalls {
                 if (text.size() + length > TEXT_BYTES_MAX) {
                     throw Status.RESOURCE_EXHAUSTED
                             .withDescription(
-                                    "the group is too large for one message; use the call StreamGroup, or a newer command line")
+                                    "the group is too large for one message; use the StreamGroup call, or a newer CLI")
                             .asRuntimeException();
                 }
                 text.write(bytes, from, length);

@@ -20,7 +20,7 @@ final class GroupKeys {
         if (labels.size() > GroupingKey.LABELS_MAX) {
             throw new RequestException(
                     Reason.MALFORMED,
-                    labels.size() + " grouping labels; at most " + GroupingKey.LABELS_MAX + " are possible");
+                    labels.size() + " grouping labels; at most " + GroupingKey.LABELS_MAX + " are allowed");
         }
         for (dev.quorumgate.proto.admin.Label label : labels) {
             if (!names.allowsLabel(label.getName()) || label.getName().startsWith(RESERVED_PREFIX)) {

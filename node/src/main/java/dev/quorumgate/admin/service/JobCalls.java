@@ -178,7 +178,7 @@ final class JobCalls {
                         each.reason() + " on " + Utf16.cut(each.key().toString(), 200)));
         job.description()
                 .ifPresent(known -> summary.setDescription(
-                        "a ping from " + known.source() + " has stated " + RuleKey.describe(known.settings()) + " at "
+                        "a ping from " + known.source() + " set " + RuleKey.describe(known.settings()) + " at "
                                 + Instant.ofEpochSecond(0, known.sinceNanos()).truncatedTo(ChronoUnit.SECONDS)
                                 + "; a rule would override this"));
         job.suggestedRule().ifPresent(summary::setSuggestedRule);

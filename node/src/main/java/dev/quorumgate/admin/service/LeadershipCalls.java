@@ -52,7 +52,10 @@ final class LeadershipCalls {
     private static void requireOthers(ClusterView view) throws RefusedException {
         if (view.configuration().voters().size() == 1) {
             throw new RefusedException(
-                    "there is no other voter that could lead", Optional.empty(), "add another member first", false);
+                    "there is no other voter that could become leader",
+                    Optional.empty(),
+                    "add another member first",
+                    false);
         }
         if (view.safety().tolerance() < 0) {
             throw new RefusedException(
@@ -76,13 +79,13 @@ final class LeadershipCalls {
 
     private static NodeId nextLeader(Member to, ClusterView view) throws RefusedException {
         if (!view.configuration().isVoter(to.id())) {
-            throw refused(to, "it has no vote", "quorumgate member promote " + to.name());
+            throw refused(to, "it is a non-voter", "quorumgate member promote " + to.name());
         }
         if (!view.isHealthy(to.id())) {
             throw refused(
                     to,
                     Optional.ofNullable(view.silent().get(to.id())).orElse("it is far behind, or its disk is full"),
-                    "choose another member, or none: then the one that is furthest along leads");
+                    "choose another member, or omit the name to use the most up-to-date member");
         }
         if (view.of(to.id()).filter(NodeReport::drained).isPresent()) {
             throw refused(to, "it is drained", "quorumgate undrain " + to.name());
@@ -91,6 +94,6 @@ final class LeadershipCalls {
     }
 
     private static RefusedException refused(Member to, String why, String instead) {
-        return new RefusedException(to.name() + " cannot lead: " + why, Optional.empty(), instead, false);
+        return new RefusedException(to.name() + " cannot become leader: " + why, Optional.empty(), instead, false);
     }
 }

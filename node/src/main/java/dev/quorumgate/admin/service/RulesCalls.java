@@ -101,7 +101,7 @@ final class RulesCalls {
                 "nothing was changed, because the rules of the cluster are not at version "
                         + change.ifVersion().orElseThrow(),
                 Optional.empty(),
-                "get them and their version again with 'rules get -o json', and repeat your edit",
+                "get the rules and their version again with 'rules get -o json', and repeat your edit",
                 false);
     }
 
@@ -114,7 +114,7 @@ final class RulesCalls {
                 .forEach(
                         member -> reply.addWarnings(
                                 "the users of " + member
-                                        + " were not checked, because it does not answer or runs an older version; run 'doctor' later"));
+                                        + " were not checked, because it does not respond or runs an older version; run 'doctor' later"));
     }
 
     private static void describe(RulesPreview preview, ApplyRulesReply.Builder reply) {

@@ -75,7 +75,7 @@ final class StatusCalls {
             if (report == null) {
                 row.setProblem(
                         failure == null
-                                ? "does not answer"
+                                ? "does not respond"
                                 : String.valueOf(Futures.cause(failure).getMessage()));
             } else if (report.appliedIndex() < index) {
                 row.setProblem("has applied " + report.appliedIndex() + " of " + index);
@@ -107,7 +107,7 @@ final class StatusCalls {
         return !members.isVoter(member.id())
                         && Configuration.lacksVotes(
                                 members.voters().size(), members.all().size())
-                ? Optional.of("has no vote, so the cluster tolerates no failure; run: quorumgate member promote "
+                ? Optional.of("is a non-voter, so the cluster tolerates no failure; run: quorumgate member promote "
                         + member.name())
                 : Optional.empty();
     }

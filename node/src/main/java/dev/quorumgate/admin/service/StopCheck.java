@@ -83,7 +83,7 @@ final class StopCheck {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            logger.debug("nothing can be stored", e);
+            logger.debug("the cluster cannot accept writes", e);
             return Optional.empty();
         }
     }

@@ -43,7 +43,7 @@ final class Verification {
         }
         if (view == null || !isOfOneMark(view, index)) {
             throw Status.ABORTED
-                    .withDescription("others compare the members as well just now; ask again")
+                    .withDescription("other verifications are in progress; try again")
                     .asRuntimeException();
         }
         return compared(index, view, limit(differencesMax), deadline);
@@ -109,7 +109,7 @@ final class Verification {
     private static String problem(ClusterView view, NodeId id, long index) {
         return view.of(id)
                 .map(report -> "has applied " + report.appliedIndex() + " of " + index)
-                .orElseGet(() -> view.silent().getOrDefault(id, "does not answer"));
+                .orElseGet(() -> view.silent().getOrDefault(id, "does not respond"));
     }
 
     /** Compares the groups of all members in the order of their keys. */

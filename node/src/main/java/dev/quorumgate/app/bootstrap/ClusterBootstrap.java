@@ -96,7 +96,7 @@ public final class ClusterBootstrap {
         if (beganEmpty()
                 && isKnownToOthers
                 && !RaftFolder.of(own.folder(), own.clusterId()).showsUse()) {
-            progress.accept("the first start waits for members that may know this node");
+            progress.accept("bootstrap is waiting for members that may already know this node");
             foreignMembership.await(FOREIGN_REQUEST_TIMEOUT);
         }
     }
@@ -131,7 +131,7 @@ public final class ClusterBootstrap {
                 try {
                     own.become(identity -> identity.removed(detail));
                 } catch (IOException e) {
-                    logger.error("cannot record in the data folder that this member was removed", e);
+                    logger.error("cannot record in the data directory that this member was removed", e);
                 }
             }
             faults.report(fault, detail);
@@ -150,12 +150,12 @@ public final class ClusterBootstrap {
             joining.awaitCluster(progress);
             startRaft(start);
             joining.awaitAdmission(node::isMember, progress);
-            logger.info("this node is a member of cluster {} now", own.clusterId());
+            logger.info("this node is now a member of cluster {}", own.clusterId());
             return;
         }
         if (!flags.join().isEmpty()) {
             if (!flags.autoJoins()) {
-                logger.info("--cluster.join is without effect: the data folder belongs to cluster {}", own.clusterId());
+                logger.info("--cluster.join has no effect: the data directory belongs to cluster {}", own.clusterId());
             }
             if (beganAlone()) {
                 // It may have created its own cluster although it was meant to join another one.

@@ -83,24 +83,24 @@ public final class DataFolderCheck {
 
     private static void check(DataFolder folder, DataFolder.Identity known, NodeConfig.Cluster flags)
             throws IOException {
-        String owner = "data folder '" + folder.path() + "' belongs to node '" + known.node() + "' ";
+        String owner = "data directory '" + folder.path() + "' belongs to node '" + known.node() + "' ";
         boolean isFounder = known.id().suffix().isEmpty();
         boolean beganAlone = known.initialMembers().equals(ALONE);
         // This comes before the name, which follows from the list.
         if (isFounder && beganAlone && flags.join().isEmpty() && !flags.isAlone()) {
-            throw new IOException(owner + "of a cluster of its own, not of '" + listed(flags)
+            throw new IOException(owner + "of a single-node cluster, not of '" + listed(flags)
                     + "'; start it without --cluster.initial-members, or give it another --storage.path"
                     + adviceToEmpty(folder, known) + lastStart(folder));
         }
         if (!known.node().equals(flags.self().name())) {
-            throw new IOException(owner + "and this one is started as '"
+            throw new IOException(owner + "but this node was started as '"
                     + flags.self().name() + "'; start it with --cluster.node-id=" + known.node()
                     + ", or give it its own --storage.path"
                     + adviceToEmpty(folder, known)
                     + lastStart(folder));
         }
         if (known.isJoining() && flags.join().isEmpty()) {
-            throw new IOException(owner + "which waits to be added to cluster " + known.clusterId()
+            throw new IOException(owner + "which is waiting to be added to cluster " + known.clusterId()
                     + "; start it with --cluster.join, or give it an empty --storage.path" + lastStart(folder));
         }
         if (!flags.join().isEmpty() || !isFounder) {
@@ -112,14 +112,14 @@ public final class DataFolderCheck {
         }
         if (!known.initialMembers().equals(listed(flags))) {
             if (!known.founded()) {
-                throw new IOException(
-                        owner + "of a cluster that begins with the members that the backup was restored for;"
-                                + " start it with --cluster.initial-members=" + known.initialMembers()
-                                + ", or restore the backup for other members to another folder");
+                throw new IOException(owner
+                        + "and was restored from a backup for a specific member list; start it with --cluster.initial-members="
+                        + known.initialMembers()
+                        + ", or restore the backup into another directory with different --members");
             }
             logger.warn(
-                    "--cluster.initial-members differs from the members that the cluster started with ({}); the data folder has a"
-                            + " configuration, which is used instead",
+                    "--cluster.initial-members differs from the members that the cluster started with ({});"
+                            + " the membership stored in the data directory is used instead",
                     known.initialMembers());
         }
     }
@@ -130,7 +130,7 @@ public final class DataFolderCheck {
                 && StoredConfiguration.read(folder.path(), known.clusterId())
                         .map(members -> members.all().size() == 1)
                         .orElse(!known.isUsed());
-        return isSingleNode ? ", or empty the folder if you do not need its data" : "";
+        return isSingleNode ? ", or empty the directory if you do not need its data" : "";
     }
 
     private static String lastStart(DataFolder folder) throws IOException {
@@ -147,12 +147,13 @@ public final class DataFolderCheck {
         Optional<String> missing = raft.missing(known.isUsed());
         if (missing.isPresent()) {
             String replacing = "replace this member: " + Rejoining.steps(known.node());
-            throw new IOException("data folder '" + folder.path() + "' of node '" + known.node() + "' has been used and"
-                    + " lacks " + missing.get() + ". If it was moved away, put it back. If it is lost"
+            throw new IOException("data directory '" + folder.path() + "' of node '" + known.node()
+                    + "' has been used before, but lacks " + missing.get()
+                    + ". If it was moved away, put it back. If it is lost"
                     + (known.beganAlone()
                             ? " and the cluster has other members, " + replacing
-                                    + ". If this was the only node, restore a backup to an empty folder (quorumgate backup"
-                                    + " restore), or begin without data in an empty --storage.path"
+                                    + ". If this was the only node, restore a backup to an empty directory (quorumgate backup restore),"
+                                    + " or start without data in an empty --storage.path"
                             : ", " + replacing));
         }
     }
@@ -176,11 +177,11 @@ public final class DataFolderCheck {
         if (flags.join().isEmpty()) {
             throw new IOException("the other members know node '" + known.node() + "' at "
                     + before.get()
-                    + ", and it is started at " + now + "; start it where it was, or move it: add"
-                    + " --cluster.join=HOST:ADMINPORT of another member to its flags, then run: quorumgate member replace "
+                    + ", but it was started at " + now + "; start it at its previous address, or move it:"
+                    + " add --cluster.join=HOST:ADMINPORT of another member to its flags, then run: quorumgate member replace "
                     + known.node() + " " + now.brief());
         }
-        logger.info("this node moves from {} to {}", before.get(), now);
+        logger.info("this node is moving from {} to {}", before.get(), now);
         return known.moving(freshId(flags), announced(flags));
     }
 

@@ -34,8 +34,8 @@ public final class FirstRestore {
                 && config.restoreFrom().isEmpty()
                 && config.cluster().join().isEmpty()
                 && !hasData(folder)) {
-            throw new IOException("a restore to data folder '" + folder.path()
-                    + "' was interrupted; repeat it, or delete '" + rest + "' to begin without data");
+            throw new IOException("a restore to data directory '" + folder.path()
+                    + "' was interrupted; repeat it, or delete '" + rest + "' to start without data");
         }
         WorkingCopy.delete(rest);
     }
@@ -47,10 +47,11 @@ public final class FirstRestore {
     /** Fails with a message for the operator if this is no backup file. */
     public static void requireBackup(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !BackupReader.isBackup(file)) {
-            String fault =
-                    Files.isDirectory(file) ? "is a folder" : Files.exists(file) ? "is no backup" : "does not exist";
+            String fault = Files.isDirectory(file)
+                    ? "is a directory"
+                    : Files.exists(file) ? "is not a backup" : "does not exist";
             throw new IOException("--backup.restore-from: '" + file + "' " + fault
-                    + "; name one backup file, or remove the flag to begin without data");
+                    + "; specify one backup file, or remove the flag to start without data");
         }
     }
 

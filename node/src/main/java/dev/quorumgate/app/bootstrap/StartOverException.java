@@ -16,8 +16,8 @@ public final class StartOverException extends IOException {
     StartOverException(List<Member> join) {
         super(
                 join.isEmpty()
-                        ? "no member has data, so this node starts again from the backup"
-                        : "the cluster exists already, so this node starts again to join it");
+                        ? "no member has data, so this node restarts from the backup"
+                        : "the cluster already exists, so this node restarts to join it");
         this.join = join.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }
 

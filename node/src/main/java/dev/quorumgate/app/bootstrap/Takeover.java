@@ -62,7 +62,7 @@ public final class Takeover {
             return Optional.of(takeover);
         }
         if (Files.isRegularFile(file) && !takeover.mark.covers(file)) {
-            takeover.warnNotRead("data folder '" + config.storage() + "' is not new");
+            takeover.warnNotRead("data directory '" + config.storage() + "' is not new");
         }
         return Optional.empty();
     }
@@ -76,7 +76,7 @@ public final class Takeover {
         try {
             wasFound = !isMissing();
             if (!wasFound) {
-                logger.warn("{}: there is no file '{}', so there is nothing to take over", FLAG, file);
+                logger.warn("{}: there is no file '{}', so there is nothing to migrate", FLAG, file);
             } else {
                 logger.info(
                         "{}: '{}' is intact, and has {} groups",
@@ -86,12 +86,13 @@ public final class Takeover {
             }
         } catch (PersistenceFile.GroupTooLargeException e) {
             throw new IOException(
-                    FLAG + ": " + e.getMessage() + ", which is twice --push.max-body-size; raise that on all nodes", e);
+                    FLAG + ": " + e.getMessage()
+                            + ", which is twice --push.max-body-size; raise that flag on all nodes",
+                    e);
         } catch (IOException e) {
             throw new IOException(
                     FLAG + ": " + e.getMessage()
-                            + ". Nothing was taken over. Provide a readable, intact file, or move it away to"
-                            + " start without its groups",
+                            + ". Nothing was migrated. Provide a readable, intact file, or move it away to start without its groups",
                     e);
         }
     }
@@ -116,10 +117,10 @@ public final class Takeover {
             mark.cancel();
         } else if (isJoining && reader.latest().history().imports().byKeyHash().isEmpty()) {
             // This node may replace a lost disk, and the cluster would not know which of these groups it has deleted.
-            warnNotRead("this node has joined a cluster that has never taken over or imported groups");
+            warnNotRead("this node has joined a cluster that has never migrated or imported groups");
             mark.cancel();
         } else {
-            progress.accept("taking over the groups in '" + file + "'");
+            progress.accept("migrating the groups in '" + file + "'");
             store(new TakeoverPushes(reader, log, groupBytesMax, progress));
             mark.finish(file);
         }
@@ -136,7 +137,7 @@ public final class Takeover {
                 .addKeyValue("file", file)
                 .addKeyValue("groups", pushes.groups())
                 .addKeyValue("incomplete_groups", pushes.incomplete())
-                .log("took over the file of the Pushgateway; it is not read again. If you remove " + FLAG
+                .log("migrated the Pushgateway's persistence file; it is not read again. If you remove " + FLAG
                         + ", set --storage.path=" + mark.storage());
     }
 
@@ -172,8 +173,8 @@ public final class Takeover {
                 return;
             }
             if (busy.isPresent() && !isReported) {
-                progress.accept(
-                        "waiting for member " + busy.get().self().name() + " to take over the file of its Pushgateway");
+                progress.accept("waiting for member " + busy.get().self().name()
+                        + " to migrate its Pushgateway's persistence file");
                 isReported = true;
             }
             lastBusy = busy.isPresent() ? Moment.now() : lastBusy;

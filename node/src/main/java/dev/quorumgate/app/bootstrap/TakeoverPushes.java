@@ -120,7 +120,7 @@ final class TakeoverPushes {
                 return Optional.of(refused.text());
             }
             if (attempt > 0) {
-                progress.accept("the takeover of the Pushgateway's file waits: " + refused.text());
+                progress.accept("the migration of the Pushgateway's persistence file is waiting: " + refused.text());
                 Thread.sleep(RETRY_MILLIS);
             }
             result = send(sent.group, sent.scope).result.join();
@@ -131,7 +131,7 @@ final class TakeoverPushes {
     private void warn(String what, PushgatewayGroup group, String reason) {
         if (++warnings <= WARNINGS_MAX) {
             logger.warn(
-                    "{} {} was not taken over: {}", what, Utf16.cut(group.key().toString(), 200), reason);
+                    "{} {} was not migrated: {}", what, Utf16.cut(group.key().toString(), 200), reason);
         }
     }
 

@@ -39,11 +39,11 @@ public final class ServiceManager {
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             if (!notify.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 notify.destroyForcibly();
-                throw new IOException("systemd-notify has not ended after " + TIMEOUT_SECONDS + " s");
+                throw new IOException("systemd-notify has not exited after " + TIMEOUT_SECONDS + " s");
             }
             if (notify.exitValue() != 0) {
                 String words = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-                throw new IOException("systemd-notify ended with " + notify.exitValue() + ": " + words);
+                throw new IOException("systemd-notify exited with code " + notify.exitValue() + ": " + words);
             }
         } catch (IOException e) {
             logger.warn(

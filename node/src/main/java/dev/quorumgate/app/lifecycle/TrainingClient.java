@@ -64,7 +64,7 @@ public final class TrainingClient {
             String responses = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
             Matcher refusal = REFUSAL.matcher(responses);
             if (refusal.find()) {
-                throw new IOException("a node has refused a request: "
+                throw new IOException("a node has rejected a request: "
                         + responses.substring(refusal.start()).replaceAll("\\s+", " "));
             }
         }

@@ -67,7 +67,7 @@ public final class WarmUp {
         if (!java.usesCache()) {
             thread.start();
         } else if (!firstGroups.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-            logger.info("the warm-up takes long, and goes on in the background");
+            logger.info("the warm-up is slow, and continues in the background");
         }
         lastSequence = node.reader().latest().position().sequence() + 3 * GROUPS;
     }

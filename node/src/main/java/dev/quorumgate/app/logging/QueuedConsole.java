@@ -100,7 +100,7 @@ final class QueuedConsole extends UnsynchronizedAppenderBase<ILoggingEvent> {
             enqueue(line(
                     Logging.class.getName(),
                     Level.WARN,
-                    "dropped " + count + " log lines, because standard error was read too slowly"));
+                    "dropped " + count + " log lines, because stderr was read too slowly"));
         }
     }
 

@@ -75,7 +75,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         try {
             return Files.getFileStore(storage).type();
         } catch (IOException e) {
-            logger.debug("the kind of the file system of '{}' is not known: {}", storage, e.getMessage());
+            logger.debug("cannot determine the file system type of '{}': {}", storage, e.getMessage());
             return "";
         }
     }

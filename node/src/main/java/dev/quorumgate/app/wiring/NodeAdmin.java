@@ -42,7 +42,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     /** Extra time after which a request counts as hanging. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
-    private static final String OLDER_VERSION = "runs an older version, which cannot be asked that";
+    private static final String OLDER_VERSION = "runs an older version, which does not support this request";
 
     private final Supplier<String> clusterId;
     private final NodeReporter reporter;
@@ -110,7 +110,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
                         any -> withRefusedPushes ? reporter.reportWithRefusedPushes() : reporter.report(), thread::run)
                 .orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        new NodeException("it hangs while it creates its report; check its disk")));
+                        new NodeException("it hangs while creating its status report; check its disk")));
     }
 
     @Override
@@ -156,7 +156,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return isOfOlderVersion(failure)
                 ? new NodeException("the leader, " + leader.name() + ", " + OLDER_VERSION)
                 : new NoQuorumException(
-                        "nothing could be committed by way of the leader, " + leader.name() + ": "
+                        "nothing could be committed through the leader, " + leader.name() + ": "
                                 + CallFailure.describe(failure),
                         configuration().voters().size(),
                         List.of());
@@ -166,7 +166,8 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     public Iterator<GroupDigest> digestsOf(Member member, long index, Duration timeout) throws IOException {
         return isSelf(member)
                 ? node.digests(index)
-                        .orElseThrow(() -> new IOException("this node does not keep what it had at log index " + index))
+                        .orElseThrow(
+                                () -> new IOException("this node has not retained its state at log index " + index))
                 : peers.digests(member, index, timeout);
     }
 
@@ -233,7 +234,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
                 member.adminAddress(),
                 isOfOlderVersion(cause)
                         ? "it " + OLDER_VERSION
-                        : "no answer from " + member.adminAddress() + ": " + CallFailure.describe(cause)
+                        : "no response from " + member.adminAddress() + ": " + CallFailure.describe(cause)
                                 + alarms.lastProblemOf(member)
                                         .map(problem -> "; its last report: " + problem)
                                         .orElse(""));

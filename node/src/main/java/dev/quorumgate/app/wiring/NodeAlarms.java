@@ -191,9 +191,8 @@ public final class NodeAlarms implements PeerNotifications {
                     Alarm.Kind.DIVERGED,
                     self,
                     "at log index " + index
-                            + " it holds something else than the majority of the members; take it out of"
-                            + " the load balancer, keep its data for a look, and have it replaced: quorumgate member"
-                            + " replace");
+                            + " its data differs from the majority of the members; remove it from the load balancer,"
+                            + " keep its data for analysis, and replace it: quorumgate member replace");
         }
     }
 
@@ -202,8 +201,9 @@ public final class NodeAlarms implements PeerNotifications {
         board.raise(
                 Alarm.Kind.CORRUPT,
                 self,
-                detail + "; check the disk. If a new snapshot is damaged, too (quorumgate snapshot create), have this"
-                        + " member replaced: quorumgate member replace");
+                detail
+                        + "; check the disk. If a new snapshot is also damaged (quorumgate snapshot create), replace this member:"
+                        + " quorumgate member replace");
     }
 
     /** Checks whether the cause of an alarm is gone, and then clears the alarm. */

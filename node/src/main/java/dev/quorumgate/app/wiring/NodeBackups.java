@@ -101,7 +101,7 @@ public final class NodeBackups implements BackupSource {
                     ? e.toString()
                     : String.valueOf(e.getCause().getMessage());
             throw new NoQuorumException(
-                    reason + "; with --allow-stale the backup is of what this node has",
+                    reason + "; use --allow-stale to back up this node's local state",
                     raft.configuration().voters().size(),
                     List.of());
         }

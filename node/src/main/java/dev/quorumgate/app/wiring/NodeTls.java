@@ -62,7 +62,7 @@ public final class NodeTls implements Closeable {
         }
         if (!tls.isFor(host)) {
             logger.warn(
-                    "{}: the certificate in '{}' is not for '{}', under which others know this node: they will refuse it",
+                    "{}: the certificate in '{}' is not valid for '{}', this node's advertised host: other nodes will reject it",
                     flag,
                     files.certificate(),
                     host);

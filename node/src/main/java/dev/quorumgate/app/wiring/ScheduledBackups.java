@@ -97,8 +97,8 @@ public final class ScheduledBackups {
     private Optional<String> stall() {
         OptionalLong since = busySinceNanos;
         return since.isPresent() && nanoTime.getAsLong() - since.getAsLong() > ATTEMPT_MAX.toNanos()
-                ? Optional.of(
-                        "an attempt has not ended within " + Quantities.shortText(ATTEMPT_MAX) + "; the mount may hang")
+                ? Optional.of("an attempt has not finished within " + Quantities.shortText(ATTEMPT_MAX)
+                        + "; the mount may be unresponsive")
                 : Optional.empty();
     }
 
@@ -117,7 +117,7 @@ public final class ScheduledBackups {
         } catch (IOException e) {
             fail(FileFailure.describe(e));
         } catch (NoQuorumException e) {
-            fail("no majority confirms that this node is up to date");
+            fail("no quorum confirms that this node is up to date");
         } catch (NodeException | RuntimeException | OutOfMemoryError e) {
             fail(e.toString());
         } catch (InterruptedException e) {
@@ -144,7 +144,7 @@ public final class ScheduledBackups {
         try {
             folder.prune(settings.keep()); // so that a lower --backup.keep makes room in a full folder
         } catch (IOException e) {
-            logger.debug("an old backup cannot be deleted; the attempt after the new one reports that", e);
+            logger.debug("cannot delete an old backup; retrying after the new backup", e);
         }
         try {
             try (FileChannel file = folder.begin()) {

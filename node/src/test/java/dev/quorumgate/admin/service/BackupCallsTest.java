@@ -166,7 +166,7 @@ class BackupCallsTest {
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         refusal -> assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED))
-                .hasMessageContaining("gives a backup already");
+                .hasMessageContaining("already streaming a backup");
     }
 
     @Test

@@ -68,7 +68,7 @@ class DataFolderCheckTest {
                 .hasMessageContaining("start it with --cluster.initial-members=" + MEMBERS + ", or restore the backup");
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n2", MEMBERS)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("belongs to node 'n1' and this one is started as 'n2'");
+                .hasMessageContaining("belongs to node 'n1' but this node was started as 'n2'");
         assertThat(folder.identity()).contains(restored());
     }
 
@@ -78,13 +78,13 @@ class DataFolderCheckTest {
                 NodeConfigReader.read(List.of("--cluster.node-id=n2"), Map.of()).cluster();
         DataFolderCheck.of(folder, NodeConfigReader.read(List.of(), Map.of()).cluster());
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, renamed)).hasMessageContaining("or empty the folder");
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, renamed)).hasMessageContaining("or empty the directory");
 
         folder.mark(restored());
 
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n2", MEMBERS)))
                 .hasMessageContaining("start it with --cluster.node-id=n1")
-                .hasMessageNotContaining("empty the folder");
+                .hasMessageNotContaining("empty the directory");
     }
 
     @Test
@@ -95,14 +95,14 @@ class DataFolderCheckTest {
 
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
-                .hasMessageContaining("or empty the folder");
+                .hasMessageContaining("or empty the directory");
 
         unpackMemberOfTheFirstVersions(); // its stored configuration has three members
         folder.mark(DataFolder.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
 
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
-                .hasMessageNotContaining("empty the folder");
+                .hasMessageNotContaining("empty the directory");
     }
 
     /** The disk with its log may just not be mounted. */
@@ -114,7 +114,7 @@ class DataFolderCheckTest {
 
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
-                .hasMessageNotContaining("empty the folder");
+                .hasMessageNotContaining("empty the directory");
     }
 
     /** Raft's leader never forgets the address of an id. */
@@ -150,7 +150,7 @@ class DataFolderCheckTest {
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(
-                        "data folder '" + path + "' of node 'n1' has been used and lacks 'raft/b8e19e6e")
+                        "data directory '" + path + "' of node 'n1' has been used before, but lacks 'raft/b8e19e6e")
                 .hasMessageContaining("If it was moved away, put it back")
                 .hasMessageEndingWith("quorumgate member replace n1");
     }
@@ -169,8 +169,8 @@ class DataFolderCheckTest {
         folder.mark(DataFolderCheck.of(folder, alone).used());
 
         assertThatThrownBy(() -> DataFolderCheck.of(folder, alone))
-                .hasMessageContaining("has been used and lacks 'raft/")
-                .hasMessageContaining("restore a backup to an empty folder (quorumgate backup restore)");
+                .hasMessageContaining("has been used before, but lacks 'raft/")
+                .hasMessageContaining("restore a backup to an empty directory (quorumgate backup restore)");
     }
 
     private void unpackMemberOfTheFirstVersions() throws Exception {

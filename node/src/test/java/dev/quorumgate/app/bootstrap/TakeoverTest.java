@@ -171,7 +171,7 @@ class TakeoverTest {
                 .run(log, flaky, progress::add);
 
         assertThat(group("a").familyNames()).containsExactly("m");
-        assertThat(progress).last().asString().contains("waits", "no leader");
+        assertThat(progress).last().asString().contains("is waiting", "no leader");
     }
 
     @Test

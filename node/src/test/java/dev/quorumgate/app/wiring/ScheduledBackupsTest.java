@@ -136,13 +136,13 @@ class ScheduledBackupsTest {
         ScheduledBackups backups = started();
         source = (out, stale) -> {
             pass(11);
-            assertThat(backups.status().problem().orElse("")).contains("may hang");
+            assertThat(backups.status().problem().orElse("")).contains("may be unresponsive");
             throw new NoQuorumException("no leader", 3, List.of());
         };
 
         backups.check(folder("a"));
 
-        assertThat(backups.status().problem().orElseThrow()).contains("no majority");
+        assertThat(backups.status().problem().orElseThrow()).contains("no quorum");
     }
 
     private ScheduledBackups runHours(int hours, String dataFolder) throws Exception {

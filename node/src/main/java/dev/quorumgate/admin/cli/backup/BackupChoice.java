@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /** Finds the backup that a folder on the command line stands for. */
 public final class BackupChoice {
-    static final String DESCRIPTION = "The backup, or a folder for the newest backup in it.";
+    static final String DESCRIPTION = "A backup file, or a directory to use its newest backup.";
 
     /** The clock of a node may be this far ahead. A later backup was taken with a wrong clock, and counts as the oldest. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
@@ -63,7 +63,7 @@ public final class BackupChoice {
         if (found.stream().map(each -> each.manifest.clusterId()).distinct().count() > 1) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + path + "' has backups of several clusters, so name a file" + newestOfEachCluster(found));
+                    "'" + path + "' has backups of several clusters, so specify a file" + newestOfEachCluster(found));
         }
         return found.get(0).file;
     }
@@ -73,7 +73,7 @@ public final class BackupChoice {
         Map<String, Path> newest = new LinkedHashMap<>();
         newestFirst.forEach(each -> newest.putIfAbsent(each.manifest.clusterId(), each.file));
         return newest.entrySet().stream()
-                .map(each -> "\nthe newest of cluster " + each.getKey() + " is " + each.getValue())
+                .map(each -> "\nthe newest backup of cluster " + each.getKey() + " is " + each.getValue())
                 .collect(Collectors.joining());
     }
 }

@@ -17,7 +17,7 @@ public final class BackupInspectVerb extends Verb {
     @Parameters(paramLabel = "FILE|DIR", description = BackupChoice.DESCRIPTION)
     private Path path = Path.of("");
 
-    @Option(names = "--rules", description = "Print only the rules of the backup, as 'rules apply' takes them.")
+    @Option(names = "--rules", description = "Print only the backup's rules, in the format that 'rules apply' accepts.")
     private boolean printsRules;
 
     @Override

@@ -19,9 +19,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rewind",
         description = {
-            "Copy a backup, and set its future times back to when it was taken. Needs no running node.",
-            "Use this if the alarm CLOCK_SKEW reports that cluster time is ahead: correct the clocks, stop the pushes, save a backup, rewind it,"
-                    + " and restore the cluster from the new file. Metrics, totals, runs and rules are kept."
+            "Copy a backup, resetting future timestamps to the time of the backup. Needs no running node.",
+            "Use this if the CLOCK_SKEW alarm reports that cluster time is ahead: correct the clocks,"
+                    + " stop the pushes, save a backup, rewind it, and restore the cluster from the new file. Metrics, totals,"
+                    + " runs and rules are kept."
         })
 public final class BackupRewindVerb extends Verb {
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup. It is not changed.")
@@ -41,7 +42,8 @@ public final class BackupRewindVerb extends Verb {
         if (ahead.isZero()) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + file + "' has no future times by the clock of this machine; there is nothing to rewind");
+                    "'" + file
+                            + "' has no future timestamps according to this machine's clock; there is nothing to rewind");
         }
         show(BackupReport.of(target, BackupOutput.write(target, rewind::writeTo, BackupFile::verify))
                 .fact("rewound_seconds", "rewound by", Cell.of(ahead.toSeconds(), Quantities.shortText(ahead))));

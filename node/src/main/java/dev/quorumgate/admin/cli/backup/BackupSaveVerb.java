@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Back up all stored groups. The backup contains every push that was acknowledged before the "
                     + "command started.",
-            "Pushes go on meanwhile. The file appears once it is complete and checked."
+            "The cluster keeps accepting pushes. The file appears once it is complete and verified."
         })
 public final class BackupSaveVerb extends OnlineVerb {
     /** A node may wait this long for all acknowledged pushes, and for its disk to take a snapshot. */
@@ -36,19 +36,19 @@ public final class BackupSaveVerb extends OnlineVerb {
 
     private static final Path STANDARD_OUTPUT = Path.of("-");
 
-    @Parameters(paramLabel = "FILE", description = "The file to write, or - for standard output.")
+    @Parameters(paramLabel = "FILE", description = "The file to write, or - for stdout.")
     private Path file = Path.of("");
 
     @Option(
             names = "--from",
             paramLabel = "NAME",
             defaultValue = "",
-            description = "Take the backup from this member. Default: the node that answers.")
+            description = "Take the backup from this member. Default: the node that the command connects to.")
     private String from = "";
 
     @Option(
             names = "--allow-stale",
-            description = "Back up a node without a majority. The backup may lack acknowledged pushes.")
+            description = "Allow a backup from a node that has no quorum. The backup may lack acknowledged pushes.")
     private boolean isStaleAllowed;
 
     @Option(names = "--overwrite", description = "Replace FILE if it exists.")
@@ -59,8 +59,8 @@ public final class BackupSaveVerb extends OnlineVerb {
             paramLabel = "TIME",
             defaultValue = "1h",
             converter = DurationConverter.class,
-            description = "Time limit for the whole backup. --timeout applies to each part but the first. Default: "
-                    + "${DEFAULT-VALUE}.")
+            description =
+                    "Time limit for the whole backup. --timeout applies to each chunk after the first. Default: ${DEFAULT-VALUE}.")
     private Duration total = Duration.ZERO;
 
     @Override

@@ -13,8 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description =
-                "Check that a node could start with a backup, by reading it as a node does at its start. Needs no running"
-                        + " node.")
+                "Check that a backup can be restored, by loading it as a node does at startup. Needs no running node.")
 public final class BackupVerifyVerb extends Verb {
     @Parameters(paramLabel = "FILE|DIR", description = BackupChoice.DESCRIPTION)
     private Path path = Path.of("");

@@ -33,23 +33,26 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "apply",
         description = {
-            "Start a new cluster from the best data folder that 'recover plan' finds.",
-            "The old folder is kept under another name. A backup file is made from it, with which further "
-                    + "members can be"
-                    + " restored. The new cluster has a new id, so lost members that come back cannot take part.",
-            "Refused while a majority of the old members is running."
+            "Start a new cluster from the best data directory that 'recover plan' finds.",
+            "The old directory is renamed and kept. The command also writes a backup file,"
+                    + " from which you can restore additional members. The new cluster has a new id,"
+                    + " so lost members cannot rejoin it.",
+            "The command fails while a majority of the old members is running."
         })
 public final class RecoverApplyVerb extends Verb {
     private static final Set<String> ADDRESSES = Set.of(
             "cluster.listen-address", "cluster.advertise-address", "admin.listen-address", "admin.advertise-address");
 
-    @Parameters(paramLabel = "DIR", arity = "1..*", description = "Data folders of stopped nodes of one cluster.")
+    @Parameters(
+            paramLabel = "DIR",
+            arity = "1..*",
+            description = "Data directories of stopped nodes from the same cluster.")
     private List<Path> folders = List.of();
 
     @Option(
             names = "--node",
             paramLabel = "NAME",
-            description = "The member that the new folder is for. Default: the owner of the best folder.")
+            description = "The member that will use the new directory. Default: the owner of the best directory.")
     private Optional<String> name = Optional.empty();
 
     @Option(
@@ -63,7 +66,7 @@ public final class RecoverApplyVerb extends Verb {
 
     @Option(
             names = "--skip-failed",
-            description = "Leave out the commands in the log that cannot be applied. 'recover plan' lists them.")
+            description = "Skip the Raft log commands that cannot be applied. 'recover plan' lists them.")
     private boolean skipsFailed;
 
     @Mixin
@@ -86,7 +89,8 @@ public final class RecoverApplyVerb extends Verb {
         String best = plan.best().identity().node();
         String node = name.orElse(best);
         if (list.isEmpty() && !node.equals(best)) {
-            throw usage("the best folder belongs to '" + best + "'; use --members for the address of '" + node + "'");
+            throw usage(
+                    "the best directory belongs to '" + best + "'; use --members to set the address of '" + node + "'");
         }
         Members members = list.map(text -> NewMembers.parse(text, node, this::usage))
                 .orElseGet(() -> new Members(List.of(self(plan, node))));
@@ -106,7 +110,7 @@ public final class RecoverApplyVerb extends Verb {
                             ? "nothing was changed: this is a dry run"
                             : "nothing was changed; to confirm, "
                                     + (lacksConsent
-                                            ? "give --yes and --skip-failed, which drops the listed commands"
+                                            ? "add --yes and --skip-failed, which drops the listed commands"
                                             : "add --yes"));
             return force.isDryRun() ? ExitCode.DONE : ExitCode.REFUSED;
         }
@@ -127,8 +131,8 @@ public final class RecoverApplyVerb extends Verb {
         RecoveryReport.addSkipped(report, faults);
         show(report);
         if (!faults.isEmpty()) {
-            say("the listed commands were left out. The same request can stop the new cluster, so stop its client"
-                    + " before you start the nodes");
+            say("the listed commands were skipped. The same request can stop the new cluster,"
+                    + " so stop the client that sent it before you start the nodes");
         }
         if (start.flags().stream().noneMatch(flag -> flag.startsWith("--web.config.file="))) {
             BackupReport.neededUsers(done.restore()).ifPresent(this::say);
@@ -148,7 +152,8 @@ public final class RecoverApplyVerb extends Verb {
         String anyway = "; --force " + clusterId + " creates a new cluster anyway";
         if (plan.isMajorityHere()) {
             throw new RefusedForSafetyException(
-                    "a majority of the voters is here; start these nodes again, so that nothing is lost" + anyway);
+                    "these directories belong to a majority of the voters; start these nodes again, so that nothing is lost"
+                            + anyway);
         }
         Optional<String> objection = presence.objection(plan);
         if (objection.isPresent()) {
@@ -160,9 +165,9 @@ public final class RecoverApplyVerb extends Verb {
                     plan.best().faults().first() + ". " + RecoveryReport.stopsAgain(remaining.get()) + anyway);
         }
         if (!plan.best().damage().isEmpty()) {
-            throw new RefusedForSafetyException("the best folder is incomplete: "
+            throw new RefusedForSafetyException("the best directory is incomplete: "
                     + String.join("; ", plan.best().damage())
-                    + ". Look for another copy of it, or for another member's" + anyway);
+                    + ". Look for another copy of it, or use another member's directory" + anyway);
         }
     }
 
@@ -187,7 +192,8 @@ public final class RecoverApplyVerb extends Verb {
                 .filter(voter -> voter.name().equals(node))
                 .map(Member::toString)
                 .findFirst()
-                .orElseThrow(() -> usage("the folders do not contain the address of '" + node + "'; use --members"));
+                .orElseThrow(
+                        () -> usage("the directories do not contain the address of '" + node + "'; use --members"));
         return NewMembers.parse(list, node, this::usage).all().get(0);
     }
 

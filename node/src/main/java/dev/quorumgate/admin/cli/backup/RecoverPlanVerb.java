@@ -19,16 +19,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "plan",
         description = {
-            "Compare the data folders of stopped nodes, and show what would be lost if a new cluster"
-                    + " started from the best one. Changes nothing. Also checks whether the members named in "
-                    + "the folders are running.",
-            "When a majority of the members is gone for good, copy the folders of those that are left to one "
-                    + "machine, or look at"
-                    + " the only one where it is.",
-            "If the nodes stop at a log entry that cannot be applied, it lists the commands that fail."
+            "Compare the data directories of stopped nodes, and show what would be lost if a new cluster"
+                    + " started from the best one. Changes nothing. Also checks whether the members listed in the"
+                    + " directories are running.",
+            "After a permanent loss of quorum, copy the data directories of the surviving members to one machine."
+                    + " If only one member survives, run the command on its machine.",
+            "If the nodes stop at a log entry that cannot be applied, the plan lists the log commands that fail."
         })
 public final class RecoverPlanVerb extends Verb {
-    @Parameters(paramLabel = "DIR", arity = "1..*", description = "Data folders of stopped nodes of one cluster.")
+    @Parameters(
+            paramLabel = "DIR",
+            arity = "1..*",
+            description = "Data directories of stopped nodes from the same cluster.")
     private List<Path> folders = List.of();
 
     @Mixin
@@ -41,7 +43,8 @@ public final class RecoverPlanVerb extends Verb {
             Presence presence = voterCheck.of(plan);
             show(RecoveryReport.of(plan, presence));
             if (plan.isMajorityHere()) {
-                say("a majority of the voters is here; it is better to just start these nodes again");
+                say(
+                        "these directories belong to a majority of the voters; start these nodes again instead of recovering");
             }
             if (!plan.best().faults().isEmpty()) {
                 say(RecoveryReport.advice(plan.best().faults()));

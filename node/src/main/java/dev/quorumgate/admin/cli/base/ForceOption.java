@@ -8,10 +8,10 @@ public final class ForceOption {
             names = "--force",
             paramLabel = "CLUSTER_ID",
             defaultValue = "",
-            description = "Continue even if that endangers the majority. Takes the id of the cluster.")
+            description = "Continue even at the risk of losing quorum. The value is the cluster id.")
     private String clusterId = "";
 
-    @Option(names = "--dry-run", description = "Show what would change, and what it means for the majority.")
+    @Option(names = "--dry-run", description = "Show what would change, and how it would affect the quorum.")
     private boolean isDryRun;
 
     public String clusterId() {

@@ -20,9 +20,8 @@ public abstract class OnlineVerb extends Verb {
             paramLabel = "HOST:PORT,...",
             split = ",",
             defaultValue = "${env:QUORUMGATE_ENDPOINTS:-}",
-            description =
-                    "Admin addresses of nodes, HOST:9192,... The first node that is ready answers, or else the first that can be reached."
-                            + " Default: QUORUMGATE_ENDPOINTS, or the node of this machine.",
+            description = "Admin addresses of nodes, HOST:9192,... The command uses the first ready node,"
+                    + " or else the first reachable node. Default: QUORUMGATE_ENDPOINTS, or the local node.",
             order = 90)
     private List<String> endpoints = List.of();
 
@@ -31,8 +30,8 @@ public abstract class OnlineVerb extends Verb {
             paramLabel = "TIME",
             defaultValue = "${env:QUORUMGATE_TIMEOUT:-5s}",
             converter = DurationConverter.class,
-            description =
-                    "Time limit of the command; if it waits for longer, of each attempt to connect. Default: QUORUMGATE_TIMEOUT, or 5s.",
+            description = "Timeout for the command, or for each connection attempt of a long-running command. Default:"
+                    + " QUORUMGATE_TIMEOUT, or 5s.",
             order = 91)
     private Duration timeout = Duration.ZERO;
 
@@ -41,7 +40,7 @@ public abstract class OnlineVerb extends Verb {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Show which node answered, and how long it took.",
+            description = "Show which node responded, and how long it took.",
             order = 96)
     private boolean isVerbose;
 

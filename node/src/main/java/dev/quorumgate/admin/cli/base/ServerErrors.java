@@ -32,8 +32,8 @@ public final class ServerErrors {
             case DEADLINE_EXCEEDED ->
                 new CliException(
                         ExitCode.UNKNOWN,
-                        "no answer in time; it is unknown whether the command had an effect. Check that before you repeat "
-                                + "it with a longer --timeout");
+                        "the request timed out; it is unknown whether the command had an effect."
+                                + " Check the result before you retry with a longer --timeout");
             case FAILED_PRECONDITION ->
                 refusal.map(each -> new CliException(ExitCode.REFUSED, describe(text, each)))
                         .orElseGet(() -> new CliException(ExitCode.FAILED, text));
@@ -69,7 +69,7 @@ public final class ServerErrors {
     private static String advice(String reason) {
         return Stream.of("Connection reset", "Connection closed", "Network closed")
                         .anyMatch(reason::contains)
-                ? "; if the node uses TLS, give your certificate with --tls-dir or QUORUMGATE_TLS_DIR"
+                ? "; if the node uses TLS, specify your certificate with --tls-dir or QUORUMGATE_TLS_DIR"
                 : "";
     }
 
@@ -97,7 +97,7 @@ public final class ServerErrors {
             int tolerance = refusal.getQuorum().getAfter().getTolerance();
             words.append(
                     tolerance < 0
-                            ? ": the cluster could not store anything any more"
+                            ? ": the cluster could no longer accept writes"
                             : tolerance == 0 ? ": the next failure stops the cluster" : "");
         }
         if (!refusal.getInstead().isEmpty()) {

@@ -51,7 +51,7 @@ public final class StallGuard implements AutoCloseable {
             calls.run();
         } catch (StatusRuntimeException e) {
             if (broken) {
-                throw new CliException(ExitCode.UNKNOWN, stall + " for too long; repeat it with a longer --timeout");
+                throw new CliException(ExitCode.UNKNOWN, stall + " for too long; retry with a longer --timeout");
             }
             throw e;
         } finally {

@@ -80,8 +80,8 @@ public final class Texts {
         return groups == 0
                 ? Optional.empty()
                 : Optional.of(
-                        groups
-                                + " of the deleted groups cannot be restored, because the trash has no room for them. It has none while pushes are refused for lack of disk space or memory");
+                        groups + " of the deleted groups cannot be restored, because the trash has no space for them."
+                                + " The trash accepts nothing while pushes are rejected for lack of disk space or memory");
     }
 
     public static String groups(long count) {

@@ -16,8 +16,9 @@ final class TlsFlags {
     @Option(
             names = "--tls-dir",
             paramLabel = "DIR",
-            description = "Folder with ca.crt, tls.crt and tls.key, as from 'quorumgate tls operator'. Turns on TLS."
-                    + " Default: QUORUMGATE_TLS_DIR.",
+            description =
+                    "Directory with ca.crt, tls.crt and tls.key, as created by 'quorumgate tls operator'. Enables TLS."
+                            + " Default: QUORUMGATE_TLS_DIR.",
             order = 92)
     private @Nullable Path folder;
 
@@ -25,7 +26,7 @@ final class TlsFlags {
             names = "--tls-ca-file",
             paramLabel = "FILE",
             description =
-                    "Certificate authorities (PEM) of the nodes. Turns on TLS." + " Default: QUORUMGATE_TLS_CA_FILE.",
+                    "CA certificates (PEM) for verifying the nodes. Enables TLS. Default: QUORUMGATE_TLS_CA_FILE.",
             order = 93)
     private @Nullable Path authoritiesFlag;
 
@@ -55,7 +56,7 @@ final class TlsFlags {
             if (certificate != null || key != null) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "--tls-cert-file and --tls-key-file need --tls-ca-file, the authority of the nodes");
+                        "--tls-cert-file and --tls-key-file need --tls-ca-file, the nodes' CA certificate");
             }
             return service.flatMap(LocalService::tls).map(TlsFlags::ofService);
         }
@@ -73,7 +74,7 @@ final class TlsFlags {
             throw new CliException(
                     ExitCode.AUTHENTICATION,
                     "cannot use the certificate of this machine's service: " + e.getMessage()
-                            + "\nrun the command with sudo, or name your own certificate with --tls-dir");
+                            + "\nrun the command with sudo, or specify your own certificate with --tls-dir");
         }
     }
 

@@ -52,13 +52,13 @@ public abstract class Verb implements Callable<Integer> {
             order = 100)
     private OutputFormat format = OutputFormat.TABLE;
 
-    @Option(names = "--no-color", description = "Do not use colours in a terminal.", order = 101)
+    @Option(names = "--no-color", description = "Do not use colors in a terminal.", order = 101)
     private boolean isPlain;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this text.",
+            description = "Show this help.",
             order = 109)
     @SuppressWarnings("UnusedVariable") // picocli acts on it
     private boolean isHelpWanted;
@@ -70,7 +70,7 @@ public abstract class Verb implements Callable<Integer> {
     public final Integer call() throws Exception {
         ExitCode code = run();
         if (out().checkError()) {
-            throw new CliException(ExitCode.FAILED, "cannot write to the standard output");
+            throw new CliException(ExitCode.FAILED, "cannot write to stdout");
         }
         return code.number();
     }

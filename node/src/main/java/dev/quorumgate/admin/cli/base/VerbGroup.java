@@ -21,7 +21,7 @@ public final class VerbGroup implements Runnable {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this text.")
+            description = "Show this help.")
     @SuppressWarnings("UnusedVariable") // picocli acts on it
     private boolean isHelpWanted;
 

@@ -28,8 +28,9 @@ public final class VoterCheck {
             paramLabel = "TIME",
             defaultValue = "${env:QUORUMGATE_TIMEOUT:-5s}",
             converter = DurationConverter.class,
-            description = "Maximum time to wait for an answer from the members named in the folders."
-                    + " Default: QUORUMGATE_TIMEOUT, or 5s.",
+            description =
+                    "Maximum time to wait for a response from the members listed in the data directories. Default:"
+                            + " QUORUMGATE_TIMEOUT, or 5s.",
             order = 91)
     private Duration timeout = Duration.ZERO;
 
@@ -90,7 +91,9 @@ public final class VoterCheck {
                     ? new Reply(new Presence.Answer(voter, Presence.Kind.ANSWERS, ""), status.getLeader())
                     : new Reply(
                             new Presence.Answer(
-                                    voter, Presence.Kind.SILENT, "the node at " + address + " has another data folder"),
+                                    voter,
+                                    Presence.Kind.SILENT,
+                                    "the node at " + address + " has another data directory"),
                             status.getLeader());
         } catch (StatusRuntimeException e) {
             return Reply.without(

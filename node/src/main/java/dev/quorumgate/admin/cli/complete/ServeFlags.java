@@ -19,7 +19,7 @@ final class ServeFlags {
                     .build());
         }
         return serve.addOption(OptionSpec.builder("--check")
-                        .description("Report what would stop a start, and start nothing.")
+                        .description("Check for problems that would prevent startup, without starting the node.")
                         .build())
                 .addOption(OptionSpec.builder("--help")
                         .description("Show all flags.")

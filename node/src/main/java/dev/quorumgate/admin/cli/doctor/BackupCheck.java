@@ -24,7 +24,7 @@ final class BackupCheck {
                     member,
                     "every " + Quantities.shortText(Duration.ofSeconds(backups.getIntervalSeconds()))
                             + (backups.getNewestFile().isEmpty()
-                                    ? "; the first one is not complete yet"
+                                    ? "; the first backup is not complete yet"
                                     : "; the newest is " + backups.getNewestFile()));
         } else {
             findings.error(
@@ -32,7 +32,7 @@ final class BackupCheck {
                     member,
                     "scheduled backups fail: " + backups.getProblem(),
                     "check that '" + backups.getPath()
-                            + "' exists, has room, and is writable for the node; it tries again each minute");
+                            + "' exists, has free space, and is writable by the node; the node retries every minute");
         }
     }
 }

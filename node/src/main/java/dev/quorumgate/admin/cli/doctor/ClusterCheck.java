@@ -63,7 +63,7 @@ public final class ClusterCheck {
                 .map(report -> report.getMember().getName())
                 .toList();
         return leaders.size() > 1
-                ? Optional.of(String.join(" and ", leaders) + " lead at the same time")
+                ? Optional.of(String.join(" and ", leaders) + " are leaders at the same time")
                 : Optional.empty();
     }
 
@@ -73,7 +73,7 @@ public final class ClusterCheck {
         int members = memberAddresses(status).size();
         return Configuration.lacksVotes(voters, members)
                 ? Optional.of("only " + voters + " of " + members
-                        + " members may vote, so the loss of one voter stops all pushes")
+                        + " members are voters, so the loss of one voter stops all pushes")
                 : Optional.empty();
     }
 
@@ -83,7 +83,7 @@ public final class ClusterCheck {
                     "start",
                     row.getReport().getMember().getName(),
                     row.getReport().getUnreadyBecause(),
-                    "remove that cause, and the node goes on by itself; 'doctor' on the other machines shows their side");
+                    "fix the cause, and the node continues automatically; also run 'doctor' on the other machines");
         }
     }
 
@@ -95,12 +95,12 @@ public final class ClusterCheck {
                 silent.costTheMajority() ? Optional.empty() : SlowElections.of(status, silent.voters());
         slowDisks.ifPresent(found -> found.report(hasLeader, findings));
         if (!hasLeader && (silent.costTheMajority() || isElecting())) {
-            silent.addToVoters("no majority confirms a leader");
+            silent.addToVoters("no leader has a quorum");
         } else if (!hasLeader && slowDisks.isEmpty()) {
             findings.error(
                     QUORUM,
                     "cluster",
-                    "no majority confirms a leader, although a majority of the voters is running",
+                    "no leader has a quorum, although a majority of the voters is running",
                     "check the alarms, the logs, and the network between the nodes");
         }
         severalLeaders(status)
@@ -109,13 +109,13 @@ public final class ClusterCheck {
                                 QUORUM,
                                 "cluster",
                                 problem,
-                                "if that lasts, stop the one that has lost the list of members, and replace it: member replace"));
+                                "if this persists, stop the node that has lost its member list, and replace it: member replace"));
         boolean isAtRisk = quorum.getVoters() > 1 && quorum.getTolerance() < 1;
         String healthy = quorum.getSoundVoters() + " of " + quorum.getVoters() + " voters are healthy, "
-                + (quorum.getTolerance() < 0 ? "fewer than a majority" : "no further one may fail");
+                + (quorum.getTolerance() < 0 ? "too few for a quorum" : "one more failure loses the quorum");
         Optional<String> missingVotes = missingVotes(status);
         if (missingVotes.isPresent()) {
-            findings.error(QUORUM, "cluster", missingVotes.get(), "give the others a vote: member promote");
+            findings.error(QUORUM, "cluster", missingVotes.get(), "promote the non-voters: member promote");
         } else if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
             silent.addToVoters(healthy);
         } else if (isAtRisk && (hasLeader || slowDisks.isEmpty())) {
@@ -125,7 +125,7 @@ public final class ClusterCheck {
                     healthy,
                     quorum.getVoters() == 2
                             ? "two voters tolerate no more failures than one; add a third: member add HOST --promote"
-                            : "repair the others, or replace one: member replace");
+                            : "repair the unhealthy voters, or replace one: member replace");
         } else if (quorum.getVoters() % 2 == 0 && quorum.getVoters() > 0) {
             findings.warning(
                     QUORUM,
@@ -139,8 +139,8 @@ public final class ClusterCheck {
                     QUORUM,
                     "cluster",
                     quorum.getVoters() == 1
-                            ? "a cluster of one node"
-                            : quorum.getTolerance() + " of " + quorum.getVoters() + " may be lost");
+                            ? "a single-node cluster"
+                            : quorum.getTolerance() + " of " + quorum.getVoters() + " voters may fail");
         }
     }
 
@@ -162,10 +162,10 @@ public final class ClusterCheck {
             NodeReport report = row.getReport();
             String name = report.getMember().getName();
             if (report.getRole() == Role.WAITING) {
-                findings.warning("members", name, "it waits to be added", commandFor(report.getMember()));
+                findings.warning("members", name, "it is waiting to be added", commandFor(report.getMember()));
             } else if (report.getRole() == Role.NON_VOTER) {
                 findings.warning(
-                        "members", name, "it has no vote", "member promote " + name + ", once it has caught up");
+                        "members", name, "it is a non-voter", "member promote " + name + ", once it has caught up");
             }
             if (report.getDrained()) {
                 findings.warning(
@@ -180,7 +180,7 @@ public final class ClusterCheck {
                         "alarms",
                         alarm.getMember(),
                         alarm.getKind() + ": " + alarm.getDetail(),
-                        "remove the cause; 'alarm clear' then checks at once");
+                        "fix the cause; then run 'alarm clear' to recheck immediately");
             }
         }
     }
@@ -219,10 +219,10 @@ public final class ClusterCheck {
                         ADDRESSES,
                         names,
                         "all members are on the same machine, and fail with it",
-                        "use three machines; one is only for testing");
+                        "use three machines; a single machine is only for testing");
             }
         }
-        findings.okUnlessMoreThan(before, ADDRESSES, "cluster", "each member has its own");
+        findings.okUnlessMoreThan(before, ADDRESSES, "cluster", "each member has its own addresses");
     }
 
     private void versions() {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Find problems around the cluster, from clocks to the scrape configuration.",
+            "Diagnose problems in the cluster's environment, from clocks to the scrape configuration.",
             "Checks clocks, addresses, ports, disks, file limits, certificates, users, and the configuration of the "
                     + "Prometheus that"
                     + " scrapes the cluster. Changes nothing."
@@ -50,13 +50,13 @@ public final class DoctorVerb extends OnlineVerb {
             paramLabel = "URL",
             split = ",",
             description =
-                    "Check that these nodes or load balancers are ready, and lead only to this cluster: http://HOST:9091.")
+                    "Check that these nodes or load balancers are ready, and route only to this cluster: http://HOST:9091.")
     private List<String> urls = List.of();
 
     @Option(
             names = "--http-ca-file",
             paramLabel = "FILE",
-            description = "Certificate authorities (PEM) for --http. Default: those of the system.")
+            description = "CA certificates (PEM) for --http. Default: the system trust store.")
     private @Nullable Path httpAuthorities;
 
     @Option(
@@ -69,10 +69,10 @@ public final class DoctorVerb extends OnlineVerb {
             names = "--scrape-job",
             paramLabel = "NAME",
             split = ",",
-            description = "Scrape jobs to check. Default: those that seem to scrape the cluster.")
+            description = "Scrape jobs to check. Default: the jobs that seem to scrape the cluster.")
     private List<String> scrapeJobs = List.of();
 
-    @Option(names = "--all", description = "Also show the checks that have passed. JSON and YAML always have them.")
+    @Option(names = "--all", description = "Also show the checks that have passed. JSON and YAML always include them.")
     private boolean showsAll;
 
     @Override
@@ -126,7 +126,7 @@ public final class DoctorVerb extends OnlineVerb {
                 .filter(name -> node == null || node.equals(name))
                 .toList();
         if (names.isEmpty() && node != null) {
-            throw new CliException(ExitCode.NOT_FOUND, "no member '" + node + "' answers");
+            throw new CliException(ExitCode.NOT_FOUND, "no member '" + node + "' responds");
         }
         // At the same time, so that one silent node does not delay the checks of the others.
         Map<String, CompletableFuture<DiagnoseReply>> asked = new LinkedHashMap<>();

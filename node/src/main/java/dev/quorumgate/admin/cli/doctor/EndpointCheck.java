@@ -35,13 +35,13 @@ final class EndpointCheck {
         problems.forEach((endpoint, asked) -> {
             Optional<String> problem = asked.join();
             if (problem.isEmpty()) {
-                findings.ok("endpoints", endpoint, "it takes connections");
+                findings.ok("endpoints", endpoint, "it accepts connections");
             } else if (!silent.takeEndpoint(endpoint)) {
                 findings.error(
                         "endpoints",
                         endpoint,
                         problem.get(),
-                        "start that node, or correct --endpoints, which names admin ports: HOST:9192");
+                        "start that node, or correct --endpoints, which expects admin ports: HOST:9192");
             }
         });
     }

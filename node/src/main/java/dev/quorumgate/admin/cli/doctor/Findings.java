@@ -43,7 +43,7 @@ public final class Findings {
         error(
                 "members",
                 member,
-                "it does not answer questions about itself: " + why,
+                "it does not respond to the diagnostics request: " + why,
                 "try again, or call " + "only this member with --endpoints");
     }
 

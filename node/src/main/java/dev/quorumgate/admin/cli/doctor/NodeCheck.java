@@ -21,7 +21,7 @@ final class NodeCheck {
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
     private static final Map<String, String> DOUBTFUL = Map.of(
-            "overlay", "it is a layer of a container, and is deleted with it",
+            "overlay", "it is a container's writable layer, and is deleted with the container",
             "nfs", "a network file system may lose synced data and locks",
             "nfs4", "a network file system may lose synced data and locks",
             "cifs", "a network file system may lose synced data and locks",
@@ -74,10 +74,11 @@ final class NodeCheck {
                         name + " to " + reach.getMember(),
                         reach.getAddress() + ": " + reach.getProblem(),
                         reach.getUnresolved()
-                                ? "repair the DNS of " + name
+                                ? "fix DNS resolution on " + name
                                         + " before you restart it; until then, it uses the last good address"
-                                : "is " + reach.getMember() + " running, does it listen there, and do all firewalls "
-                                        + "allow " + name + "?");
+                                : "is " + reach.getMember()
+                                        + " running, does it listen there, and do all firewalls allow connections from "
+                                        + name + "?");
             }
         }
         if (!reached.isEmpty()) {
@@ -100,12 +101,12 @@ final class NodeCheck {
             }
         }
         if (!reached.isEmpty()) {
-            findings.okUnlessMoreThan(before, "clocks", name, "like those of " + others());
+            findings.okUnlessMoreThan(before, "clocks", name, "in sync with " + others());
         }
     }
 
     private String others() {
-        return reached.size() == reply.getReachCount() ? "the other members" : "the members that answer";
+        return reached.size() == reply.getReachCount() ? "the other members" : "the members that respond";
     }
 
     private void disk() {
@@ -119,7 +120,8 @@ final class NodeCheck {
         if (free < reserve) {
             findings.error("disk", name, room + ", less than --storage.reserve", advice);
         } else if (free < 4 * reserve) {
-            findings.warning("disk", name, room + "; below " + Cell.describeBytes(reserve) + " pushes end", advice);
+            findings.warning(
+                    "disk", name, room + "; below " + Cell.describeBytes(reserve) + " pushes are rejected", advice);
         }
         if (IN_MEMORY.contains(reply.getStorageKind())) {
             findings.error(
@@ -145,13 +147,13 @@ final class NodeCheck {
         if (reply.getHeapHolders().isEmpty()) {
             return; // an earlier version
         }
-        String found = "its heap of " + Cell.describeBytes(report.getHeapBytes()) + " holds about this: "
+        String found = "its heap is " + Cell.describeBytes(report.getHeapBytes()) + "; estimated usage: "
                 + reply.getHeapHolders();
         if (report.getHeapIsTight()) {
             findings.warning(
                     "memory",
                     name,
-                    found + "; it is so full that the trash, OTLP senders and idempotency keys have less room",
+                    found + "; the heap is so full that the trash, OTLP senders and idempotency keys have less space",
                     "delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
         } else {
             findings.ok("memory", name, found);
@@ -164,17 +166,18 @@ final class NodeCheck {
         }
         String found = "Java " + reply.getJavaVersion() + ", profile " + reply.getJavaProfile();
         if (reply.getUsesJavaCache()) {
-            findings.ok("java", name, found + ", with its trained cache");
+            findings.ok("java", name, found + ", with its AOT cache");
         } else if (reply.getJavaCacheFile().isEmpty()) {
-            findings.ok("java", name, found + ", without a trained cache");
+            findings.ok("java", name, found + ", without an AOT cache");
         } else {
             findings.warning(
                     "java",
                     name,
-                    found + "; it has rejected its cache '" + reply.getJavaCacheFile()
-                            + "', so its start and its first burst are slower",
-                    "if the package was copied without the times of its files, unpack it again or run 'quorumgate prepare';"
-                            + " with an agent or a flight recording, this is expected; otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
+                    found + "; the JVM has rejected its AOT cache '" + reply.getJavaCacheFile()
+                            + "', so startup and the first burst of pushes are slower",
+                    "if the package was copied without preserving file modification times,"
+                            + " unpack it again or run 'quorumgate prepare'; with a Java agent or a flight recording, this is expected;"
+                            + " otherwise QUORUMGATE_JAVA_OPTS=-Xlog:aot shows why");
         }
     }
 
@@ -187,14 +190,14 @@ final class NodeCheck {
             findings.ok(
                     "time zones",
                     name,
-                    "its Java has time zone data " + reply.getJavaTzdataVersion()
-                            + ", and no newer data was found on its system");
+                    "its JRE has time zone data " + reply.getJavaTzdataVersion()
+                            + ", and no newer data was found on its operating system");
             return;
         }
         findings.warning(
                 "time zones",
                 name,
-                "its Java has time zone data " + reply.getJavaTzdataVersion() + ", but its system has "
+                "its JRE has time zone data " + reply.getJavaTzdataVersion() + ", but its operating system has "
                         + reply.getSystemTzdataVersion() + "; schedules may be off in " + String.join(", ", zones),
                 "install a package that was built with a newer JDK, or set QUORUMGATE_JAVA_HOME to an up-to-date Java;"
                         + " then restart the node");
@@ -203,13 +206,13 @@ final class NodeCheck {
     private void files() {
         long limit = reply.getFileLimit();
         String found = reply.getFilesOpen() + " files are open, the limit is " + limit + "";
-        String advice = "raise the limit: LimitNOFILE=65536 in the unit of systemd, or ulimit -n";
+        String advice = "raise the limit: LimitNOFILE=65536 in the systemd unit, or ulimit -n";
         if (limit <= 0) {
-            findings.warning("file limit", name, "the system does not report it", "look at ulimit -n");
+            findings.warning("file limit", name, "the system does not report it", "check ulimit -n");
         } else if (limit < FILES_MIN || reply.getFilesOpen() > limit / 10 * 9) {
             findings.error("file limit", name, found, advice);
         } else if (limit < FILES_ADVISED) {
-            findings.warning("file limit", name, found + "; each client connection needs one", advice);
+            findings.warning("file limit", name, found + "; each client connection needs a file descriptor", advice);
         } else {
             findings.ok("file limit", name, found);
         }
@@ -226,8 +229,9 @@ final class NodeCheck {
                 findings.error(
                         "certificates",
                         name,
-                        which + ": it is not for " + host + ", so the other members refuse this node",
-                        "copy the folder of 'quorumgate tls node " + host + "' to this machine; it needs no restart");
+                        which + ": it is not valid for " + host + ", so the other members reject this node",
+                        "copy the directory created by 'quorumgate tls node " + host
+                                + "' to this machine; no restart is needed");
             }
         }
     }

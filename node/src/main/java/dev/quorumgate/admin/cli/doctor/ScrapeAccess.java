@@ -27,7 +27,7 @@ record ScrapeAccess(boolean usesTls, Set<String> users, Rules rules) {
     static final ScrapeAccess OPEN = new ScrapeAccess(false, Set.of(), Rules.NONE);
 
     private static final String BASIC_AUTH =
-            "basic_auth: {username: USER, password_file: FILE}, with a user of --web.config.file";
+            "basic_auth: {username: USER, password_file: FILE}, with a user from --web.config.file";
 
     /** Takes the demands from the replies of the nodes, and asks for the rules if they have an access section. */
     static ScrapeAccess ask(Endpoints endpoints, List<DiagnoseReply> replies, Findings findings) {
@@ -35,8 +35,8 @@ record ScrapeAccess(boolean usesTls, Set<String> users, Rules rules) {
             findings.warning(
                     CHECK,
                     "file",
-                    "the passwords of the jobs were not checked, because no node has reported its users",
-                    "repeat this when a node of this version answers");
+                    "the scrape jobs' credentials were not checked, because no node has reported its users",
+                    "run 'doctor' again when a node of this version responds");
             return OPEN;
         }
         return new ScrapeAccess(
@@ -61,7 +61,7 @@ record ScrapeAccess(boolean usesTls, Set<String> users, Rules rules) {
             findings.warning(
                     CHECK,
                     "file",
-                    "the rights of the jobs were not checked, because the rules could not be read",
+                    "the scrape jobs' permissions were not checked, because the rules could not be read",
                     "'quorumgate rules get' shows the cause");
             return Rules.NONE;
         }
@@ -83,7 +83,10 @@ record ScrapeAccess(boolean usesTls, Set<String> users, Rules rules) {
         Optional<String> user = job.login().flatMap(ScrapeJob.Login::user);
         if (job.login().filter(ScrapeJob.Login::hasPassword).isEmpty()) {
             findings.error(
-                    CHECK, where, "the nodes ask for a password, and the job has none: scrapes get 401", BASIC_AUTH);
+                    CHECK,
+                    where,
+                    "the nodes require basic auth, and the job has no credentials: scrapes get 401",
+                    BASIC_AUTH);
         } else if (user.isPresent() && !users.contains(user.get())) {
             findings.error(CHECK, where, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH);
         } else {
@@ -93,11 +96,11 @@ record ScrapeAccess(boolean usesTls, Set<String> users, Rules rules) {
 
     private void checkRight(ScrapeJob job, List<String> userNames, String where, Findings findings) {
         Permissions permissions = Permissions.of(rules, userNames);
-        String client = userNames.isEmpty() ? "a client without a user" : "the user \"" + userNames.get(0) + "\"";
+        String client = userNames.isEmpty() ? "an anonymous client" : "the user \"" + userNames.get(0) + "\"";
         String advice = "add {user: '" + (userNames.isEmpty() ? "*" : userNames.get(0))
                 + "', may: [scrape]} to the access section of the rules";
         if (permissions.denialForAny(Right.SCRAPE).isPresent()) {
-            findings.error(CHECK, where, client + " lacks the right \"scrape\": scrapes get 403", advice);
+            findings.error(CHECK, where, client + " lacks the permission \"scrape\": scrapes get 403", advice);
         } else if (job.takesNodes() && !permissions.mayAll(Right.SCRAPE)) {
             findings.error(
                     CHECK,

@@ -76,7 +76,7 @@ public final class ScrapeConfigCheck {
                     CHECK,
                     "file",
                     "no job in it seems to scrape this cluster",
-                    "--scrape-job=NAME names the right one; otherwise " + TWO_JOBS);
+                    "--scrape-job=NAME selects the job to check; otherwise " + TWO_JOBS);
             return;
         }
         int before = findings.size();
@@ -86,7 +86,7 @@ public final class ScrapeConfigCheck {
                 before,
                 CHECK,
                 "jobs " + jobs.stream().map(ScrapeJob::name).collect(Collectors.joining(", ")),
-                "no common mistake found");
+                "no common error found");
     }
 
     /** The message without the quoted lines, which may contain passwords. */
@@ -113,10 +113,7 @@ public final class ScrapeConfigCheck {
         String where = "job " + job.name();
         if (!job.unknownHalves().isEmpty()) {
             findings.error(
-                    CHECK,
-                    where,
-                    "collect[]=" + job.unknownHalves().get(0) + " is answered with 400",
-                    "pushed or node");
+                    CHECK, where, "collect[]=" + job.unknownHalves().get(0) + " returns 400", "use pushed or node");
         }
         access.check(job, where, findings);
         if (job.takesPushed()) {
@@ -126,7 +123,7 @@ public final class ScrapeConfigCheck {
             findings.error(
                     CHECK,
                     where,
-                    "it has one target. If that is a node, the others are not scraped. If it is a load balancer,"
+                    "it has one target. If the target is a node, the other nodes are not scraped. If it is a load balancer,"
                             + " the nodes' own counters come from a different node each time, and seem to be reset",
                     TWO_JOBS);
         } else if (job.takesNodes() && !job.isDiscovered() && job.targets().size() < cluster.size()) {
@@ -143,8 +140,7 @@ public final class ScrapeConfigCheck {
             findings.error(
                     CHECK,
                     where,
-                    "without honor_labels the labels job and instance of pushed series become exported_job and"
-                            + " exported_instance",
+                    "without honor_labels, the job and instance labels of pushed series become exported_job and exported_instance",
                     "honor_labels: true");
         }
         if (job.targets().size() > 1) {
@@ -172,13 +168,13 @@ public final class ScrapeConfigCheck {
                     where,
                     "scraped every " + interval.toSeconds()
                             + " s: Prometheus marks a series as stale after 300 s without a sample",
-                    "scrape_interval: 1m, however rarely jobs push");
+                    "scrape_interval: 1m, even if jobs push rarely");
         } else if (interval.multipliedBy(2).compareTo(STALE) >= 0) {
             findings.warning(
                     CHECK,
                     where,
                     "scraped every " + interval.toSeconds() + " s: one failed scrape leaves a gap",
-                    "scrape_interval: 1m, however rarely jobs push");
+                    "scrape_interval: 1m, even if jobs push rarely");
         }
     }
 

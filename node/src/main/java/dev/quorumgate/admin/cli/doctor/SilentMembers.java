@@ -103,7 +103,7 @@ final class SilentMembers {
                         Host.port(endpoint).equals(Host.port(member.address().getAdminAddress()))
                                 && isOn(member.address(), Host.of(endpoint)))
                 .findFirst();
-        owner.ifPresent(member -> member.consequences.add("the endpoint " + endpoint + " takes no connections"));
+        owner.ifPresent(member -> member.consequences.add("the endpoint " + endpoint + " does not accept connections"));
         return owner.isPresent();
     }
 
@@ -120,7 +120,7 @@ final class SilentMembers {
                         .map(member -> Optional.ofNullable(members.get(member.getName())))
                         .toList();
         Optional<Silent> owner = there.size() == 1 ? there.get(0) : Optional.empty();
-        owner.ifPresent(member -> member.consequences.add(url + " does not answer"));
+        owner.ifPresent(member -> member.consequences.add(url + " does not respond"));
         return owner.isPresent();
     }
 
@@ -145,12 +145,12 @@ final class SilentMembers {
         String reason = member.row.getSilentBecause();
         if (reason.isEmpty()) {
             String unready = member.row.getReport().getUnreadyBecause();
-            return "it runs, but does not replicate" + (unready.isEmpty() ? "" : " (" + unready + ")");
+            return "it is running, but does not replicate" + (unready.isEmpty() ? "" : " (" + unready + ")");
         }
         return member.answered.isEmpty()
-                ? "it is down or cut off (" + reason + ")"
-                : "it answers " + String.join(", ", member.answered) + ", but not " + status.getAnsweredBy() + " ("
-                        + reason + ")";
+                ? "it is down or partitioned (" + reason + ")"
+                : "it responds to " + String.join(", ", member.answered) + ", but not to " + status.getAnsweredBy()
+                        + " (" + reason + ")";
     }
 
     private String advice(String name, Silent member) {
@@ -162,7 +162,7 @@ final class SilentMembers {
         }
         return "start it, or check its log and the network between the nodes; "
                 + (costTheMajority()
-                        ? "if a majority is lost for good: recover plan"
+                        ? "if the quorum is permanently lost: recover plan"
                         : "if its data is lost: member replace " + name);
     }
 

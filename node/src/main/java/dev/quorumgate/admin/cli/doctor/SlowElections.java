@@ -49,7 +49,7 @@ record SlowElections(List<NodeReport> voters) {
                 .max()
                 .orElseThrow();
         String advice = seconds > SECONDS_MAX
-                ? "repair the storage; no --raft.election-timeout helps with such a disk"
+                ? "repair the storage; no --raft.election-timeout is long enough for a disk this slow"
                 : "repair the storage, or restart the members with --raft.election-timeout=" + seconds
                         + (hasLeader ? "s, the leader last" : "s");
         if (hasLeader) {

@@ -18,10 +18,9 @@ import picocli.CommandLine.Option;
 /** {@code group delete-series}. */
 @Command(
         name = "delete-series",
-        description =
-                "Delete a metric, or the matching series, from one group. If more than one series matches, --yes or"
-                        + " --expect is needed. Otherwise the series are listed, and the exit code is 6. 'group restore' undoes"
-                        + " the deletion.")
+        description = "Delete a metric, or the matching series, from one group. If more than one series matches,"
+                + " --yes or --expect is required; without either, the series are listed, and the exit code is 6."
+                + " 'group restore' undoes the deletion.")
 public final class GroupDeleteSeriesVerb extends OnlineVerb {
     @Mixin
     private GroupLabels group = new GroupLabels();
@@ -36,7 +35,7 @@ public final class GroupDeleteSeriesVerb extends OnlineVerb {
 
     @Option(
             names = "--exact",
-            description = "Only series that have the labels of the selector, and no others beside those of the group.")
+            description = "Only series that have exactly the selector's labels, apart from the grouping labels.")
     private boolean isExact;
 
     @Option(names = "--dry-run", description = "Show what would be deleted.")
@@ -45,7 +44,7 @@ public final class GroupDeleteSeriesVerb extends OnlineVerb {
     @Option(names = "--expect", paramLabel = "N", description = "Delete the series only if exactly N match.")
     private Optional<Long> expected = Optional.empty();
 
-    @Option(names = "--yes", description = "Delete the series, however many match.")
+    @Option(names = "--yes", description = "Delete all matching series.")
     private boolean isSure;
 
     @Override
@@ -56,7 +55,7 @@ public final class GroupDeleteSeriesVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         if (group.labels().isEmpty()) {
-            throw usage("which group? Use --job JOB, and -g NAME=VALUE for each further label");
+            throw usage("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
         }
         DeleteSeriesRequest.Builder request = DeleteSeriesRequest.newBuilder()
                 .addAllLabels(group.labels())
@@ -74,17 +73,17 @@ public final class GroupDeleteSeriesVerb extends OnlineVerb {
         }
         show(report(matching));
         if (matching.getMatchingCount() < count) {
-            say("these are the first " + matching.getMatchingCount() + " of " + count + " series");
+            say("showing the first " + matching.getMatchingCount() + " of " + count + " series");
         }
         if (matching.getNotRestorable() > 0) {
-            say("warning: the trash has no room for at least about " + matching.getNotRestorable()
-                    + " of these series, so their deletion cannot be undone");
+            say("warning: the trash has no space for about " + matching.getNotRestorable()
+                    + " or more of these series, so their deletion cannot be undone");
         }
         if (isDryRun) {
             return ExitCode.DONE;
         }
         say("nothing was deleted: " + count + " series match; --expect=" + count
-                + " deletes them, unless another one appears");
+                + " deletes them, unless the count changes");
         return ExitCode.REFUSED;
     }
 
@@ -113,7 +112,7 @@ public final class GroupDeleteSeriesVerb extends OnlineVerb {
                 .fact("deletion", reply.getDeletion() == 0 ? Cell.nothing() : Cell.of(reply.getDeletion())));
         if (reply.getNotRestorable() > 0) {
             say(reply.getNotRestorable()
-                    + " of the deleted series cannot be restored, because the trash has no room for them");
+                    + " of the deleted series cannot be restored, because the trash has no space for them");
         }
         if (reply.getDeletion() != 0) {
             say("to undo this within 24 hours: quorumgate group restore --deletion " + reply.getDeletion());

@@ -18,10 +18,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "delete",
         description = {
-            "Delete the matching groups. If more than one group matches, --yes or --expect is needed. "
-                    + "Otherwise the groups are listed, and"
-                    + " the exit code is 6. 'group restore' undoes a deletion, unless that was made while"
-                    + " pushes were refused for lack of disk space or memory."
+            "Delete the matching groups. If more than one group matches, --yes or --expect is required;"
+                    + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes a deletion,"
+                    + " unless it happened while pushes were rejected for lack of disk space or memory."
         })
 public final class GroupDeleteVerb extends OnlineVerb {
     @Option(
@@ -37,7 +36,7 @@ public final class GroupDeleteVerb extends OnlineVerb {
     @Option(names = "--expect", paramLabel = "N", description = "Delete the groups only if exactly N match.")
     private Optional<Long> expected = Optional.empty();
 
-    @Option(names = "--yes", description = "Delete the groups, however many match.")
+    @Option(names = "--yes", description = "Delete all matching groups.")
     private boolean isSure;
 
     @Override
@@ -65,7 +64,7 @@ public final class GroupDeleteVerb extends OnlineVerb {
         matching.getMatchingList().forEach(group -> GroupListVerb.add(groups, group));
         show(report);
         if (matching.getMatchingCount() < matching.getGroups()) {
-            say("these are " + matching.getMatchingCount() + " of " + matching.getGroups()
+            say("showing " + matching.getMatchingCount() + " of " + matching.getGroups()
                     + " groups; 'group list --limit=0' with the same --match shows all");
         }
         if (matching.getDisplaced() > 0) {
@@ -76,7 +75,7 @@ public final class GroupDeleteVerb extends OnlineVerb {
             return ExitCode.DONE;
         }
         say("nothing was deleted: " + matching.getGroups() + " groups match; --expect=" + matching.getGroups()
-                + " deletes them, unless another one appears");
+                + " deletes them, unless the count changes");
         return ExitCode.REFUSED;
     }
 

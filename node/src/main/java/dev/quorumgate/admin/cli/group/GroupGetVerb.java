@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "get",
         description =
-                "Show the metrics of one group, and the rules that apply to it. With -o json or yaml, also the times of its pushes.")
+                "Show the metrics of one group, and the rules that apply to it. With -o json or yaml, also show its push times.")
 public final class GroupGetVerb extends OnlineVerb {
     @Mixin
     private GroupLabels group = new GroupLabels();
@@ -32,7 +32,7 @@ public final class GroupGetVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         if (group.labels().isEmpty()) {
-            throw usage("which group? Use --job JOB, and -g NAME=VALUE for each further label");
+            throw usage("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
         }
         GetGroupReply reply = read(
                 endpoints,
@@ -66,7 +66,7 @@ public final class GroupGetVerb extends OnlineVerb {
         summary.getFailing().lines().findFirst().ifPresent(reason -> say("this group is failing: " + reason));
         summary.getRulesList().forEach(this::say);
         if (summary.getAggregated()) {
-            say("this group is a sum: each push adds to its totals");
+            say("this group is aggregated: each push adds to its totals");
         }
         if (summary.getExpiryNanos() != 0) {
             say("without a push, " + (summary.getExpired() ? "its push time expires " : "it expires ")

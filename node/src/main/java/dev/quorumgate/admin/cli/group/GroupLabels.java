@@ -13,10 +13,7 @@ final class GroupLabels {
     @Option(names = "--job", paramLabel = "JOB", description = "The job.")
     private Optional<String> job = Optional.empty();
 
-    @Option(
-            names = "-g",
-            paramLabel = "NAME=VALUE",
-            description = "A further grouping label; as often as there are any.")
+    @Option(names = "-g", paramLabel = "NAME=VALUE", description = "An additional grouping label. Can be repeated.")
     private Map<String, String> others = new TreeMap<>();
 
     List<Label> labels() {

@@ -30,7 +30,7 @@ public final class GroupListVerb extends OnlineVerb {
             names = "--sort",
             paramLabel = "ORDER",
             defaultValue = "",
-            description = "Order: key, age, size or last_failure. Default: key.")
+            description = "Sort order: key, age, size or last_failure. Default: key.")
     private String sort = "";
 
     @Mixin
@@ -56,7 +56,7 @@ public final class GroupListVerb extends OnlineVerb {
         groups.stream().limit(rows).forEach(group -> add(section, group));
         show(report);
         if (groups.size() > rows) {
-            say("there are more than these " + rows + " groups; --limit=0 shows all");
+            say("showing only the first " + rows + " groups; --limit=0 shows all");
         }
         return ExitCode.DONE;
     }

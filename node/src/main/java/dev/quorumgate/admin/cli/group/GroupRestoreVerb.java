@@ -21,10 +21,10 @@ import picocli.CommandLine.Option;
 /** {@code group restore}. */
 @Command(
         name = "restore",
-        description =
-                "Bring back groups that were deleted or wiped in the last 24 hours, with their old push times."
-                        + " Totals are added to those that have begun since, and newer values stay. If a group conflicts with others or exceeds a limit,"
-                        + " it is skipped, and the exit code is 6. Series that were deleted from the selected groups come back as well.")
+        description = "Restore groups that were deleted or wiped in the last 24 hours, with their original push times."
+                + " Restored totals are added to any totals accumulated since the deletion, and newer values are kept."
+                + " If a group conflicts with others or exceeds a limit, it is skipped, and the exit code is 6."
+                + " Series that were deleted from the selected groups are also restored.")
 public final class GroupRestoreVerb extends OnlineVerb {
     @Option(
             names = "--deletion",
@@ -71,15 +71,15 @@ public final class GroupRestoreVerb extends OnlineVerb {
                     .mapToLong(ListDeletionsReply.Deletion::getGroups)
                     .sum();
             if (listed < found.getGroups()) {
-                say("these are the latest " + found.getDeletionsCount() + " deletions, with " + listed + " of "
+                say("showing the latest " + found.getDeletionsCount() + " deletions, with " + listed + " of "
                         + found.getGroups() + " groups; --match finds older ones");
             }
             long listedSeries = found.getSeriesDeletionsList().stream()
                     .mapToLong(ListDeletionsReply.SeriesDeletion::getSeries)
                     .sum();
             if (listedSeries < found.getSeries()) {
-                say("these are the latest " + found.getSeriesDeletionsCount()
-                        + " deletions of series; --match finds older ones");
+                say("showing the latest " + found.getSeriesDeletionsCount()
+                        + " series deletions; --match finds older ones");
             }
             return ExitCode.DONE;
         }
@@ -93,7 +93,7 @@ public final class GroupRestoreVerb extends OnlineVerb {
         if (reply.getRestored() + reply.getSkipped() + reply.getPushedAgain() + series == 0) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
-                    "no such group can be restored; 'group restore --dry-run' lists those that can");
+                    "no matching group can be restored; 'group restore --dry-run' lists the restorable deletions");
         }
         Report report = new Report()
                 .fact("restored", Cell.of(reply.getRestored()))

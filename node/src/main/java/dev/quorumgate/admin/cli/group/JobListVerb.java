@@ -34,8 +34,9 @@ import picocli.CommandLine.Option;
 /** {@code job list}. */
 @Command(
         name = "list",
-        description =
-                "List jobs with their state, their schedule and their last runs: . is ok, X failed, and _ was missed. Failing and overdue jobs come first. With --job, it also explains the state, and shows the checks and the output of the last failure.")
+        description = "List jobs with their state, schedule and recent runs ('.' succeeded, 'X' failed, '_' missed)."
+                + " Failing and overdue jobs come first. With --job, also explain the state,"
+                + " and show the checks and the output of the last failure.")
 public final class JobListVerb extends OnlineVerb {
     private static final int REASON_LENGTH_MAX = 80;
     private static final int GROUPS_NAMED_MAX = 3;
@@ -142,7 +143,7 @@ public final class JobListVerb extends OnlineVerb {
             reply.getJobsList().forEach(this::sayDetails);
         }
         if (reply.getJobsCount() < reply.getTotal()) {
-            say("these are " + reply.getJobsCount() + " of " + reply.getTotal()
+            say("showing " + reply.getJobsCount() + " of " + reply.getTotal()
                     + " jobs; --limit=0 without --offset shows all");
         }
         return ExitCode.DONE;
@@ -230,7 +231,7 @@ public final class JobListVerb extends OnlineVerb {
         job.text("explanation").lines().forEach(this::say);
         List<ApiObject> checks = job.objects("checks");
         if (job.fields().get("check_count") instanceof Number count && count.intValue() > checks.size()) {
-            say("these are " + checks.size() + " of " + count + " checks, with problems first");
+            say("showing " + checks.size() + " of " + count + " checks, with problems first");
         }
         checks.stream()
                 .flatMap(check -> check.objects("advice").stream())
@@ -253,7 +254,7 @@ public final class JobListVerb extends OnlineVerb {
             say("the next run is expected at " + Instant.ofEpochSecond(0, job.getNextNanos()));
         }
         if (!job.getSuggestedRule().isEmpty()) {
-            say("its history does not show when it should run; a rule can say that:");
+            say("no schedule can be inferred from its history; you can set one with a rule:");
             job.getSuggestedRule().lines().forEach(line -> say("  " + line));
         }
         if (!job.getLastOutput().isEmpty()) {

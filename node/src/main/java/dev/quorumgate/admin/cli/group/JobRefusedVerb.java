@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code job refused}. */
-@Command(name = "refused", description = "List the pushes that the members have refused recently, with the reasons.")
+@Command(name = "refused", description = "List the pushes that the members have rejected recently, with the reasons.")
 public final class JobRefusedVerb extends OnlineVerb {
     @Option(names = "--job", paramLabel = "NAME", description = "Only the pushes of this job.")
     private String job = "";
@@ -54,6 +54,6 @@ public final class JobRefusedVerb extends OnlineVerb {
     }
 
     static String missing(String member) {
-        return member + " does not answer, so the pushes that it has refused are missing";
+        return member + " does not respond, so the pushes that it rejected are missing";
     }
 }

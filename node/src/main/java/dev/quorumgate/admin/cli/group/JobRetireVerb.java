@@ -23,35 +23,39 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "retire",
         description =
-                "Retire a job or one check: delete its groups, its runs and the settings of its pings, so that it is no longer expected."
-                        + " If it has more than one group, --yes or --expect is needed. Otherwise the groups are listed, and the exit code is 6."
-                        + " 'group restore' undoes it.")
+                "Retire a job or one check: delete its groups, its runs and its ping settings,"
+                        + " so that it is no longer expected. If it has more than one group, --yes or --expect is required;"
+                        + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes the retirement.")
 public final class JobRetireVerb extends OnlineVerb {
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The job.")
     private Optional<String> name = Optional.empty();
 
-    @Option(names = "--job", paramLabel = "NAME", description = "The same as the argument.")
+    @Option(names = "--job", paramLabel = "NAME", description = "The job, as an alternative to the argument.")
     private Optional<String> job = Optional.empty();
 
     @Option(
             names = "-g",
             paramLabel = "LABEL=VALUE",
-            description = "Only the check with exactly these further labels; once for each.")
+            description = "Only the check with exactly these labels besides job. Repeat the flag for each label.")
     private Map<String, String> labels = new TreeMap<>();
 
     @Option(
             names = "--check",
             paramLabel = "ID",
-            description = "Only this check, as 'job list --job' shows it. '{}' is the one without further labels.")
+            description =
+                    "Only this check, as 'job list --job' shows it. '{}' is the check with no labels besides job.")
     private Optional<String> check = Optional.empty();
 
     @Option(names = "--dry-run", description = "Show what would be retired.")
     private boolean isDryRun;
 
-    @Option(names = "--expect", paramLabel = "N", description = "Retire it only if it has exactly N groups.")
+    @Option(
+            names = "--expect",
+            paramLabel = "N",
+            description = "Retire the job or check only if it has exactly N groups.")
     private Optional<Long> expected = Optional.empty();
 
-    @Option(names = "--yes", description = "Retire it, however many groups it has.")
+    @Option(names = "--yes", description = "Retire the job or check regardless of its number of groups.")
     private boolean isSure;
 
     @Override
@@ -76,19 +80,19 @@ public final class JobRetireVerb extends OnlineVerb {
         found.getMatchingList().forEach(group -> groups.row(Texts.group(group.getLabelsList())));
         showWithWarnings(report, found);
         if (found.getMatchingCount() < found.getGroups()) {
-            say("these are " + found.getMatchingCount() + " of " + found.getGroups() + " groups");
+            say("showing " + found.getMatchingCount() + " of " + found.getGroups() + " groups");
         }
         if (isDryRun) {
             return ExitCode.DONE;
         }
         say("nothing was retired: it has " + found.getGroups() + " groups; --expect=" + found.getGroups()
-                + " retires them, unless another one appears");
+                + " retires them, unless the count changes");
         return ExitCode.REFUSED;
     }
 
     private RetireJobRequest.Builder request() {
         if (name.isPresent() == job.isPresent()) {
-            throw usage("name one job, as the argument or with --job");
+            throw usage("specify one job, as the argument or with --job");
         }
         if (check.isPresent() && !labels.isEmpty()) {
             throw usage("use -g or --check, not both");
@@ -119,7 +123,7 @@ public final class JobRetireVerb extends OnlineVerb {
         if (id != 0) {
             say("'quorumgate group restore --deletion " + id + "' undoes it");
         } else if (reply.getNotRestorable() < reply.getGroups()) {
-            say("'quorumgate group restore --dry-run' shows the id with which you can undo it");
+            say("'quorumgate group restore --dry-run' shows the deletion id needed to undo it");
         }
         return ExitCode.DONE;
     }

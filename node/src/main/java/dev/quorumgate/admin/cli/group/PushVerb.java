@@ -28,7 +28,7 @@ public final class PushVerb extends OnlineVerb {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "File with metrics in text, OpenMetrics or protobuf format, or - for standard input.")
+            description = "File with metrics in text, OpenMetrics or protobuf format, or - for stdin.")
     private String file = STANDARD_INPUT;
 
     @Mixin
@@ -36,8 +36,8 @@ public final class PushVerb extends OnlineVerb {
 
     @Option(
             names = "--replace",
-            description = "Replace the whole group, like PUT. Otherwise only metrics of the same names are "
-                    + "replaced, like POST.")
+            description =
+                    "Replace the whole group, like PUT. Otherwise only metrics with the same names are replaced, like POST.")
     private boolean isReplacing;
 
     @Option(
@@ -51,7 +51,8 @@ public final class PushVerb extends OnlineVerb {
             names = "--idempotency-key",
             paramLabel = "KEY",
             description =
-                    "An aggregated group adds a push with this key only once, so the command can be repeated. Default: a random key.")
+                    "An aggregated group adds a push with this key only once, so the command is safe to retry. Default:"
+                            + " a random key.")
     private String idempotencyKey = UUID.randomUUID().toString();
 
     @Option(names = "--dry-run", description = "Check the push, but store nothing.")
@@ -60,7 +61,7 @@ public final class PushVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) throws IOException {
         if (group.labels().isEmpty()) {
-            throw usage("to which group? Use --job JOB, and -g NAME=VALUE for each further label");
+            throw usage("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
         }
         PushReply reply = send(
                 endpoints,
@@ -91,7 +92,7 @@ public final class PushVerb extends OnlineVerb {
             return endpoints.stub().push(request);
         } catch (StatusRuntimeException e) {
             if (!isDryRun && isOutcomeUnknown(e)) {
-                say("to repeat this push without counting it twice, add --idempotency-key=" + idempotencyKey);
+                say("to retry this push without counting it twice, add --idempotency-key=" + idempotencyKey);
             }
             throw e;
         }

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "Show the largest groups and jobs, and the jobs with the most refused pushes.",
-            "Refused pushes are counted since the start of each node."
+            "Show the largest groups and jobs, and the jobs with the most rejected pushes.",
+            "Each node counts rejected pushes since its last start."
         })
 public final class TopVerb extends OnlineVerb {
     /** The most rows that a node returns. */
@@ -62,8 +62,8 @@ public final class TopVerb extends OnlineVerb {
             say("each list has at most " + ROWS_MAX + " rows; 'group list --sort=size --limit=0' shows all groups");
         }
         if (reply.getSilentCount() > 0) {
-            say("refusals counted by " + String.join(", ", reply.getSilentList())
-                    + " are missing, because there was no answer");
+            say("rejected pushes counted by " + String.join(", ", reply.getSilentList())
+                    + " are missing, because there was no response");
         }
         return ExitCode.DONE;
     }

@@ -13,9 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code wipe}. */
-@Command(name = "wipe", description = "Delete all groups. Needs the id of the cluster, which 'status' shows.")
+@Command(name = "wipe", description = "Delete all groups. Requires the cluster id, which 'status' shows.")
 public final class WipeVerb extends OnlineVerb {
-    @Option(names = "--cluster-id", paramLabel = "ID", defaultValue = "", description = "The id of the cluster.")
+    @Option(names = "--cluster-id", paramLabel = "ID", defaultValue = "", description = "The cluster id.")
     private String clusterId = "";
 
     @Option(names = "--dry-run", description = "Show what would be deleted.")

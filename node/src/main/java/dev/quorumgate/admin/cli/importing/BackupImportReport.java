@@ -125,7 +125,8 @@ final class BackupImportReport {
         }
         return Cell.of(
                         true,
-                        "not imported, and they differ; totals need their rule, and 'backup inspect FILE --rules' prints them")
+                        "not imported, and they differ from the cluster's; totals need their aggregation rule,"
+                                + " and 'backup inspect FILE --rules' prints the backup's rules")
                 .in(Mood.WARNING);
     }
 
@@ -141,18 +142,19 @@ final class BackupImportReport {
         if (count(BackupEffect.GAUGES_KEPT) > 0) {
             messages.add(
                     "warning: summed gauges in " + count(BackupEffect.GAUGES_KEPT)
-                            + " groups keep their present values, because it is unknown whether they include those of the backup");
+                            + " groups keep their current values, because it is unknown whether they include the backup's values");
         }
         if (hasExports) {
-            messages.add(
-                    "OTLP senders are not imported. If this cluster was created anew, a process with cumulative values that has run since before the backup counts twice; 'backup restore' avoids that");
+            messages.add("OTLP senders are not imported. If this cluster was recreated,"
+                    + " a process with cumulative values that has run since before the backup is counted twice;"
+                    + " 'backup restore' avoids that");
         }
         if (!results.containsKey(Result.STORED) && !hasRefusals()) {
             messages.add(
-                    "there is nothing to bring back from this backup; if the loss was before it, name an older file");
+                    "there is nothing to restore from this backup; if the data was lost before the backup, specify an older file");
         }
         if (unlisted > 0) {
-            messages.add(unlisted + " more groups are not listed; --job and --match select fewer");
+            messages.add(unlisted + " more groups are not listed; --job and --match narrow the selection");
         }
         return messages;
     }

@@ -35,7 +35,7 @@ record FileSource(Path file) implements Source {
                         .ifPresent(taker);
             }
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, e.getMessage() + "\nIt is not a backup of Quorumgate either.");
+            throw new CliException(ExitCode.FAILED, e.getMessage() + "\nIt is not a Quorumgate backup either.");
         }
     }
 }

@@ -158,7 +158,7 @@ final class GroupReader {
             try {
                 return PushgatewayGroup.nanosOf(Double.parseDouble(seconds));
             } catch (NumberFormatException e) {
-                throw new SourceException("its query API has a " + family + " that is not a time: " + seconds);
+                throw new SourceException("its query API has a " + family + " that is not a timestamp: " + seconds);
             }
         }
         return 0;

@@ -79,13 +79,13 @@ final class ImportReport {
         long replaced = count(PushReply.OwnTotals.REPLACED);
         if (kept > 0) {
             warnings.add("warning: the totals of " + kept
-                    + " groups lack the imported counts, because they were pushed here since;"
+                    + " groups lack the imported counts, because they have newer pushes in this cluster;"
                     + " --add-to-totals adds those counts, so do not use it if an earlier version has imported them");
         }
         if (replaced > 0) {
             warnings.add("warning: the totals of " + replaced + " groups " + (isDryRun ? "would be" : "were")
-                    + " replaced, with the counts that were pushed here"
-                    + (isDryRun ? "; --add-to-totals keeps those" : ""));
+                    + " replaced, including the counts that were pushed to this cluster"
+                    + (isDryRun ? "; --add-to-totals keeps those counts" : ""));
         }
         long apart = count(PushReply.OwnTotals.APART);
         if (apart > 0) {

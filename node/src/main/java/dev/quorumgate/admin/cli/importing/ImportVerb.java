@@ -39,29 +39,29 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Copy the groups of a running Pushgateway, of its file, or of a backup.",
-            "Each group is copied exactly, with the time of its last push. The later event wins: a group does not change if it was"
-                    + " pushed or deleted here after that time. The command can be repeated.",
-            "From a backup, deleted groups come back too, with their totals and runs. Rules are not imported."
+            "Import groups from a running Pushgateway, its persistence file, or a backup.",
+            "Each group is copied exactly, with the time of its last push. The later event wins:"
+                    + " a group does not change if it was pushed or deleted in this cluster after that time."
+                    + " The command is safe to retry.",
+            "An import from a backup also restores deleted groups, with their totals and runs. Rules are not imported."
         })
 public final class ImportVerb extends OnlineVerb {
     private static final Duration BETWEEN_WORDS = Duration.ofSeconds(5);
 
     @Parameters(
             paramLabel = "URL|FILE|DIR",
-            description =
-                    "URL of the Pushgateway, including its path prefix: http://HOST:9091/prefix. Or the file that its"
-                            + " --persistence.file names. Or a backup. A folder stands for the newest backup of this cluster"
-                            + " that has a matching group.")
+            description = "A Pushgateway URL including its path prefix (http://HOST:9091/prefix),"
+                    + " a Pushgateway's --persistence.file, a backup file, or a backup directory. From a directory,"
+                    + " the command uses this cluster's newest backup that has a matching group.")
     private String origin = "";
 
     @Option(
             names = "--match",
             paramLabel = "MATCHERS",
-            description = "Only groups that match, such as job=~\"etl-.*\",zone!=\"eu\". Can be given several times.")
+            description = "Only groups that match, such as job=~\"etl-.*\",zone!=\"eu\". Can be repeated.")
     private List<String> match = List.of();
 
-    @Option(names = "--job", paramLabel = "NAME", description = "Only this job. Can be given several times.")
+    @Option(names = "--job", paramLabel = "NAME", description = "Only this job. Can be repeated.")
     private List<String> jobs = List.of();
 
     @Option(names = "--dry-run", description = "Check each group, but store nothing.")
@@ -69,15 +69,15 @@ public final class ImportVerb extends OnlineVerb {
 
     @Option(
             names = "--undo-deletions",
-            description =
-                    "Also copy groups that were deleted here after their last push, or have expired. A backup does not need it.")
+            description = "Also copy groups that were deleted in this cluster after their last push, or have expired."
+                    + " Not needed for a backup.")
     private boolean undoesDeletions;
 
     @Option(
             names = "--add-to-totals",
             description =
-                    "Add the values to aggregated groups that have counts of their own. Each group gets them only once."
-                            + " A backup does not need it.")
+                    "Add the values to aggregated groups that already have totals. Each group gets them only once."
+                            + " Not needed for a backup.")
     private boolean addsToTotals;
 
     @Option(names = "--user", paramLabel = "NAME", description = "User name for the Pushgateway.")
@@ -89,7 +89,7 @@ public final class ImportVerb extends OnlineVerb {
     @Option(
             names = "--source-ca-file",
             paramLabel = "FILE",
-            description = "Certificate authorities (PEM) for the Pushgateway. Default: those of the system.")
+            description = "CA certificates (PEM) for the Pushgateway. Default: the system trust store.")
     private @Nullable Path authorityFile;
 
     @Option(
@@ -120,7 +120,7 @@ public final class ImportVerb extends OnlineVerb {
             return importBackup(endpoints, selector, push);
         }
         if (address.isEmpty() && Files.isRegularFile(Path.of(origin)) && Files.size(Path.of(origin)) == 0) {
-            say("warning: '" + origin + "' is empty; if it should be a backup, its copy has failed");
+            say("warning: '" + origin + "' is empty; if you expected a backup, it was not copied correctly");
         }
         Source source =
                 address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
@@ -142,7 +142,7 @@ public final class ImportVerb extends OnlineVerb {
                 transfer.finish();
             } catch (CliException | StatusRuntimeException e) {
                 if (!transfer.pushed().isEmpty()) {
-                    say("ended after " + Texts.groups(transfer.pushed().size()) + "; it is safe to repeat");
+                    say("stopped after " + Texts.groups(transfer.pushed().size()) + "; it is safe to retry");
                 }
                 throw e;
             }
@@ -177,7 +177,8 @@ public final class ImportVerb extends OnlineVerb {
                 sayProgress(report.groups());
             });
         } catch (IOException | StatusRuntimeException e) {
-            say("ended after " + Texts.groups(report.groups()) + "; it is safe to repeat with '" + backup.file() + "'");
+            say("stopped after " + Texts.groups(report.groups()) + "; it is safe to retry with '" + backup.file()
+                    + "'");
             throw e;
         }
         show(report.of(backup, rules));

@@ -18,12 +18,13 @@ public final class ImportWarnings {
                 "groups with a family named 'labels'",
                 "it hides their grouping labels in the query API; push them again"),
         EMPTY_FAMILIES("families without metrics", "Quorumgate does not store them"),
-        TIMESTAMPS("timestamps of samples", "Quorumgate stores no timestamps of samples"),
+        TIMESTAMPS("sample timestamps", "Quorumgate does not store sample timestamps"),
         HISTOGRAMS(
                 "native and gauge histograms",
-                "the query API omits a part of them, and the scrape had another state " + "or none; repeat the import"),
-        SCRAPE("exemplars, units, times of creation, native histograms", "only the scrape has them, and it failed"),
-        ONLY_SCRAPED("series found only in the scrape", "they were deleted or changed during the import; repeat it"),
+                "the query API omits some of their data, and they were missing or different in the scrape; repeat the import"),
+        SCRAPE("exemplars, units, created timestamps, native histograms", "only the scrape has them, and it failed"),
+        ONLY_SCRAPED(
+                "series found only in the scrape", "they were deleted or changed during the import; repeat the import"),
         ONLY_TOLD(
                 "series found only in the query API",
                 "they were imported; the scrape omits them, or they were pushed during the import");

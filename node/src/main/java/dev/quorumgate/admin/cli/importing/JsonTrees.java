@@ -112,6 +112,6 @@ final class JsonTrees {
         if (value instanceof String text) {
             return text;
         }
-        throw new SourceException("the response of its query API lacks the text \"" + what + "\"");
+        throw new SourceException("the response of its query API lacks the string \"" + what + "\"");
     }
 }

@@ -48,7 +48,7 @@ final class SourceRequests {
         if (status == OK) {
             return new UnstalledStream(answer.body(), maxWait);
         }
-        String told = address + path + " answers " + status + told(answer);
+        String told = address + path + " returns " + status + told(answer);
         if (status == UNAUTHORIZED || status == FORBIDDEN) {
             throw new CliException(ExitCode.AUTHENTICATION, told + "\nare --user and --password-file correct?");
         }
@@ -66,14 +66,14 @@ final class SourceRequests {
         } catch (HttpTimeoutException e) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
-                    address + path + ": no answer within " + maxWait.toMillis() + " ms; --timeout allows more time");
+                    address + path + ": no response within " + maxWait.toMillis() + " ms; --timeout allows more time");
         } catch (SSLException e) {
             throw new CliException(
                     ExitCode.AUTHENTICATION,
                     address + path + ": " + e.getMessage()
-                            + "\n--source-ca-file names the authority that has signed it");
+                            + "\nuse --source-ca-file to specify the CA that signed the certificate");
         } catch (ConnectException e) {
-            throw new CliException(ExitCode.UNREACHABLE, address + path + ": no connection: is that where it listens?");
+            throw new CliException(ExitCode.UNREACHABLE, address + path + ": cannot connect; check the host and port");
         } catch (IOException e) {
             throw new CliException(ExitCode.UNREACHABLE, address + path + ": " + e);
         }

@@ -26,9 +26,11 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Move clients and leadership away from a node before it is stopped. Lasts until its next start.",
-            "With --wait, also wait for the permission to stop it: the other members must be a majority without it and "
-                    + "without all nodes that have this permission. The node keeps serving and voting meanwhile. "
-                    + "It also gets the permission if it has found no majority for 30 s, even with its own vote.",
+            "With --wait, also wait for permission to stop the node."
+                    + " Permission is granted when the other members have a quorum,"
+                    + " not counting nodes that already have permission to stop."
+                    + " It is also granted if the node has seen no quorum for 30 s, even with its own vote."
+                    + " The node keeps serving and voting while it waits.",
             "Exit code 6: do not stop the node."
         })
 public final class DrainVerb extends OnlineVerb {
@@ -48,8 +50,8 @@ public final class DrainVerb extends OnlineVerb {
             paramLabel = "ID",
             defaultValue = "",
             description =
-                    "Drain the node even if no other member is ready. With --wait, do not wait if all others are drained. "
-                            + "Takes the id of the cluster.")
+                    "Drain the node even if no other member is ready. With --wait, do not wait if all others are drained."
+                            + " The value is the cluster id.")
     private String force = "";
 
     @Option(
@@ -61,9 +63,8 @@ public final class DrainVerb extends OnlineVerb {
 
     @Option(
             names = "--allow-full-stop",
-            description =
-                    "With --wait, also permit the stop if every other voter answers, and waits for that permission "
-                            + "or has it. This stops the whole cluster.")
+            description = "With --wait, also permit the stop if every other voter responds and either has or is"
+                    + " waiting for permission to stop. This stops the whole cluster.")
     private boolean allowsFullStop;
 
     private String printed = "";
@@ -109,8 +110,7 @@ public final class DrainVerb extends OnlineVerb {
                     throw new CliException(
                             ExitCode.FAILED,
                             name
-                                    + " is drained, but its version does not say whether it may be stopped; "
-                                    + "see: quorumgate status");
+                                    + " is drained, but its version does not report whether it may be stopped; see: quorumgate status");
                 }
                 if (reply.getStop() == Stop.COSTS_MAJORITY) {
                     lastNeeded = System.nanoTime();
@@ -134,8 +134,9 @@ public final class DrainVerb extends OnlineVerb {
         }
         throw new CliException(
                 ExitCode.REFUSED,
-                "do not stop " + name + ": the others are no majority without it\n"
-                        + "To return it to service: quorumgate undrain " + name);
+                "do not stop " + name
+                        + ": the other members have no quorum without it\nTo return it to service: quorumgate undrain "
+                        + name);
     }
 
     private SetDrainedRequest.Builder request() {
@@ -144,11 +145,11 @@ public final class DrainVerb extends OnlineVerb {
 
     private void print(SetDrainedReply reply) {
         String away = String.join(", ", reply.getAwayList());
-        String text = "waiting: without " + name + " the others are no majority"
+        String text = "waiting: without " + name + " the other members have no quorum"
                 + (away.isEmpty() ? "" : "; not ready: " + away)
                 + reply.getStoppingList().stream()
                         .map(other -> "\n" + other
-                                + " may stop at any moment. Restart it, or take its permission back: quorumgate undrain "
+                                + " may stop at any moment. Restart it, or revoke its permission to stop: quorumgate undrain "
                                 + other)
                         .collect(Collectors.joining());
         if (!text.equals(printed)) {

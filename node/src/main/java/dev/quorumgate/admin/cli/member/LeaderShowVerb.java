@@ -11,13 +11,13 @@ import dev.quorumgate.proto.admin.StatusRequest;
 import picocli.CommandLine.Command;
 
 /** {@code leader show}. */
-@Command(name = "show", description = "Show the leader, after a majority has confirmed it.")
+@Command(name = "show", description = "Show the leader, after a quorum has confirmed it.")
 public final class LeaderShowVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         StatusReply reply = endpoints.stub().status(StatusRequest.getDefaultInstance());
         if (reply.getLeader().isEmpty()) {
-            throw new CliException(ExitCode.NO_QUORUM, "no majority confirms a leader; see 'quorumgate status'");
+            throw new CliException(ExitCode.NO_QUORUM, "no leader has a quorum; see 'quorumgate status'");
         }
         show(new Report().fact("leader", Cell.of(reply.getLeader())).fact("term", Cell.of(reply.getTerm())));
         return ExitCode.DONE;

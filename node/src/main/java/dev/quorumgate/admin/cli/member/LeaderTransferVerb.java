@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code leader transfer}. */
-@Command(name = "transfer", description = "Transfer leadership to another member. Pushes go on.")
+@Command(name = "transfer", description = "Transfer leadership to another member. The cluster keeps accepting pushes.")
 public final class LeaderTransferVerb extends OnlineVerb {
     @Parameters(
             paramLabel = "NAME",

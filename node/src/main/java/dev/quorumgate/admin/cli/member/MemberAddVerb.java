@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Add a node that was started with --cluster.join. It needs --promote to get a vote.",
+            "Add a node that was started with --cluster.join. Without --promote, it joins as a non-voter.",
             "Prints the command that starts the node. With --dry-run, does nothing else."
         })
 public final class MemberAddVerb extends MembershipVerb.OfNewNode {
@@ -29,7 +29,7 @@ public final class MemberAddVerb extends MembershipVerb.OfNewNode {
             description = "The new node.")
     private MemberAddress node = MemberAddress.getDefaultInstance();
 
-    @Option(names = "--promote", description = "Give the node a vote once it has caught up.")
+    @Option(names = "--promote", description = "Promote the node to voter once it has caught up.")
     private boolean isPromoting;
 
     @Override
@@ -46,7 +46,7 @@ public final class MemberAddVerb extends MembershipVerb.OfNewNode {
             show(last);
             if (!force().isDryRun() && !last.getNothingToDo()) {
                 say(node.getName()
-                        + " has no vote yet, so it does not help when another member fails; run: quorumgate member promote "
+                        + " is still a non-voter, so it does not help when another member fails; run: quorumgate member promote "
                         + node.getName());
             }
             return ExitCode.DONE;

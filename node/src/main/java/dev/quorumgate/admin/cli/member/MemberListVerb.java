@@ -13,7 +13,7 @@ import dev.quorumgate.proto.admin.StatusRequest;
 import picocli.CommandLine.Command;
 
 /** {@code member list}. */
-@Command(name = "list", description = "List the members, their addresses, and nodes that wait to be added.")
+@Command(name = "list", description = "List the members, their addresses, and nodes waiting to be added.")
 public final class MemberListVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code member promote}. */
-@Command(name = "promote", description = "Give a vote to a member that has caught up.")
+@Command(name = "promote", description = "Promote a non-voter that has caught up to voter.")
 public final class MemberPromoteVerb extends MembershipVerb {
     @Parameters(paramLabel = "NAME", description = "The member.")
     private String name = "";

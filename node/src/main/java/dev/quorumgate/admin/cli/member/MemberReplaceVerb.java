@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Replace a member with a node that was started with --cluster.join, one voter at a time.",
             "Use it also for a member that has lost its data, or that has moved to another address with its data.",
-            "While the old member is running, give the new node another name, so that it gets its vote before the old one leaves.",
-            "If it is interrupted, run the same command again to finish it."
+            "If the old member is still running, give the new node another name,"
+                    + " so that it becomes a voter before the old member leaves.",
+            "If the replacement is interrupted, run the same command again to finish it."
         })
 public final class MemberReplaceVerb extends MembershipVerb.OfNewNode {
     @Parameters(index = "0", paramLabel = "NAME", description = "The member to replace.")
@@ -65,8 +66,8 @@ public final class MemberReplaceVerb extends MembershipVerb.OfNewNode {
                 .map(member -> member.toBuilder().clearPeerId().build())
                 .orElseThrow(() -> new CliException(
                         ExitCode.NOT_FOUND,
-                        "there is no member '" + name + "'; quorumgate member list shows who belongs to the cluster. To"
-                                + " finish a replacement that was interrupted, name the new node as well: " + name + " "
-                                + name + "=HOST:RAFTPORT:ADMINPORT"));
+                        "there is no member '" + name + "'; quorumgate member list shows who belongs to the cluster."
+                                + " To finish a replacement that was interrupted, specify the new node as well: " + name
+                                + " " + name + "=HOST:RAFTPORT:ADMINPORT"));
     }
 }

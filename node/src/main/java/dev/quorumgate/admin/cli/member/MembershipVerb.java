@@ -55,7 +55,7 @@ abstract class MembershipVerb extends OnlineVerb {
                 names = "--wait",
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
-                description = "Maximum time to wait until the node is started. Default: that of --timeout.")
+                description = "Maximum time to wait for the node to start. Default: the value of --timeout.")
         private Optional<Duration> wait = Optional.empty();
 
         private boolean hasBegun;
@@ -104,14 +104,14 @@ abstract class MembershipVerb extends OnlineVerb {
             return switch (progress.getPhase()) {
                 case AWAITED ->
                     progress.getStartCommand().isEmpty()
-                            ? name + " runs and waits to be added"
-                            : "waiting for " + name + "; if it does not run yet, start it:\n  "
+                            ? name + " is running and waiting to be added"
+                            : "waiting for " + name + "; if it is not running yet, start it:\n  "
                                     + progress.getStartCommand();
                 case CATCHING_UP ->
                     progress.getMemberIndex() < 0
-                            ? name + " has started and receives the data"
+                            ? name + " has started and is receiving the data"
                             : name + " has log index " + progress.getMemberIndex() + " of " + progress.getLeaderIndex();
-                case COMMITTING -> "the change is in the log";
+                case COMMITTING -> "the change is in the Raft log";
                 case DONE -> progress.getNothingToDo() ? "nothing to do" : "done";
                 case PHASE_UNSPECIFIED, UNRECOGNIZED -> "";
             };

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code undrain}. */
-@Command(name = "undrain", description = "Return a drained node to service, and take back its permission to stop.")
+@Command(name = "undrain", description = "Return a drained node to service, and revoke its permission to stop.")
 public final class UndrainVerb extends OnlineVerb {
     @Parameters(paramLabel = "NAME", description = "The node.")
     private String name = "";

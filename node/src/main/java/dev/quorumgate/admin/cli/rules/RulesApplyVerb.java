@@ -12,8 +12,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         description = {
-            "Replace the rules of the cluster, and show which groups that affects.",
-            "If the access section locks clients out, --yes is needed. Otherwise nothing changes, and the exit code is 6."
+            "Replace the rules of the cluster, and show which groups are affected.",
+            "If the access section locks clients out, --yes is required; without it, nothing changes,"
+                    + " and the exit code is 6."
         })
 public final class RulesApplyVerb extends RulesFileVerb {
     @Option(names = "--dry-run", description = "Check the file and show its effects, but change nothing.")

@@ -20,21 +20,21 @@ import picocli.CommandLine.Parameters;
 
 /** A command that sends a rules file to the cluster, and shows its effects. */
 abstract class RulesFileVerb extends OnlineVerb {
-    @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for standard input. See docs/rules.md.")
+    @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for stdin. See docs/rules.md.")
     private String file = "";
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             defaultValue = "20",
-            description = "Number of groups to name for each effect, at most 1000. Default: ${DEFAULT-VALUE}.")
+            description = "Number of groups to list for each effect, at most 1000. Default: ${DEFAULT-VALUE}.")
     private int limit;
 
     @Option(
             names = "--if-version",
             paramLabel = "N",
             description =
-                    "Refuse the file if the rules have changed since this version, which 'rules get -o json' shows.")
+                    "Reject the file if the rules have changed since this version, which 'rules get -o json' shows.")
     private @Nullable Long ifVersion;
 
     @Override
@@ -51,7 +51,7 @@ abstract class RulesFileVerb extends OnlineVerb {
         if (!file.equals("-") && Files.notExists(Path.of(file))) {
             throw CliException.noSuchFile(file);
         }
-        return (file.equals("-") ? SmallFile.text("the standard input", System.in) : SmallFile.text(Path.of(file)))
+        return (file.equals("-") ? SmallFile.text("stdin", System.in) : SmallFile.text(Path.of(file)))
                 .replaceAll("\r\n?", "\n");
     }
 
@@ -123,13 +123,13 @@ abstract class RulesFileVerb extends OnlineVerb {
 
     private static String meaning(String effect) {
         return switch (effect) {
-            case "expires" -> "the metrics are removed at once; the trash keeps as many as fit";
-            case "loses_push_time" -> "push_time_seconds is removed at once, which ends alerts on it";
+            case "expires" -> "the metrics are removed immediately; the trash keeps as many as fit";
+            case "loses_push_time" -> "push_time_seconds is removed immediately, which ends alerts on it";
             case "denied" -> "no user may push to the group";
-            case "at_limit" -> "the group stays, but its rule refuses more groups or series";
+            case "at_limit" -> "the group stays, but its rule rejects more groups or series";
             case "starts_adding" -> "pushes are added to the stored values";
             case "stops_adding" -> "the next push replaces the totals";
-            case "loses_series" -> "some series expire at once";
+            case "loses_series" -> "some series expire immediately";
             default -> "";
         };
     }

@@ -65,7 +65,7 @@ public final class AlarmClearVerb extends OnlineVerb {
         reply.getRemainingList().forEach(alarm -> row(alarms, alarm, false));
         show(report);
         if (reply.getRemainingCount() > 0) {
-            say("the cause of " + reply.getRemainingCount() + " of them still exists");
+            say("the cause of " + reply.getRemainingCount() + " of the alarms still exists");
         }
         return reply.getRemainingCount() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
     }

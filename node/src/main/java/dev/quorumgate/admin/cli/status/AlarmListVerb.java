@@ -33,7 +33,7 @@ public final class AlarmListVerb extends OnlineVerb {
         }
         show(report);
         if (reply.getSilentCount() > 0) {
-            say("could not be asked: " + String.join(", ", reply.getSilentList()));
+            say("could not be queried: " + String.join(", ", reply.getSilentList()));
         }
         return ExitCode.DONE;
     }

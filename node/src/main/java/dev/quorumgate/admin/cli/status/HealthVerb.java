@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
         name = "health",
         description = {
             "Check that the cluster can store pushes: commit an empty entry, and wait until each member has applied it.",
-            "Exit code 0: all members are well. 9: a majority works, but a member or its vote is missing, or there is an alarm. 5: nothing can be stored."
+            "Exit codes: 0 if all members are healthy; 9 if there is a quorum, but a member or its vote is missing,"
+                    + " or an alarm is active; 5 if the cluster cannot accept writes."
         })
 public final class HealthVerb extends OnlineVerb {
     private static final long PAUSE_MILLIS = 500;
@@ -31,7 +32,7 @@ public final class HealthVerb extends OnlineVerb {
             names = "--wait",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Repeat the check until all members are well, for at most this time.")
+            description = "Retry for up to this long until all members are healthy.")
     private Optional<Duration> wait = Optional.empty();
 
     @Override

@@ -36,7 +36,7 @@ public final class StatusVerb extends OnlineVerb {
                 .fact(
                         "leader",
                         reply.getLeader().isEmpty()
-                                ? Cell.of("", "none confirmed by a majority").in(Mood.BAD)
+                                ? Cell.of("", "none confirmed by a quorum").in(Mood.BAD)
                                 : Cell.of(reply.getLeader()))
                 .fact("term", Cell.of(reply.getTerm()))
                 .fact("answered_by", Cell.of(reply.getAnsweredBy()));
@@ -79,7 +79,7 @@ public final class StatusVerb extends OnlineVerb {
                 ClusterCheck.missingVotes(reply).orElse(""),
                 reply.getMembersList().stream()
                         .filter(row -> row.getReport().getRole() == Role.SILENT)
-                        .map(row -> row.getReport().getMember().getName() + " is silent")
+                        .map(row -> row.getReport().getMember().getName() + " does not respond")
                         .collect(Collectors.joining("; ")),
                 reply.getMembersList().stream()
                         .flatMap(row -> row.getReport().getAlarmsList().stream())

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description = {
-            "Check that all members store the same data. Pushes go on meanwhile.",
+            "Check that all members store the same data. The cluster keeps accepting pushes.",
             "Exit code 1: the members differ, or not all could be compared. The first differing groups are listed."
         })
 public final class VerifyVerb extends OnlineVerb {
@@ -40,7 +40,7 @@ public final class VerifyVerb extends OnlineVerb {
                         .build());
         show(report(reply));
         if (!reply.getEqual() && reply.getDifferencesCount() > 0) {
-            say("keep the majority, and replace the member that differs: quorumgate member replace");
+            say("replace the member that differs from the majority: quorumgate member replace");
         }
         return reply.getEqual() ? ExitCode.DONE : ExitCode.FAILED;
     }

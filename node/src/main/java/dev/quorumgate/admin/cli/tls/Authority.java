@@ -43,13 +43,13 @@ final class Authority {
 
     static void requireIn(Path folder) {
         if (Files.isDirectory(folder) && !Files.isExecutable(folder)) {
-            throw new CliException(ExitCode.FAILED, "this user may not read the folder '" + folder + "'");
+            throw new CliException(ExitCode.FAILED, "no permission to read the directory '" + folder + "'");
         }
         if (!existsIn(folder)) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
-                    "there is no authority in '" + folder
-                            + "'; name its folder with --dir, or create one with 'quorumgate tls init'");
+                    "there is no CA in '" + folder
+                            + "'; specify its directory with --dir, or create one with 'quorumgate tls init'");
         }
     }
 
@@ -69,8 +69,8 @@ final class Authority {
         X509Certificate own = trusted.stream()
                 .filter(each -> each.getBasicConstraints() >= 0 && Credentials.belongTogether(each, key))
                 .findFirst()
-                .orElseThrow(() -> new IOException(
-                        "'" + folder.resolve(KEY) + "' is not the key of an authority in '" + file + "'"));
+                .orElseThrow(() ->
+                        new IOException("'" + folder.resolve(KEY) + "' is not the key of a CA in '" + file + "'"));
         return new Authority(folder, trusted, own, key);
     }
 
@@ -91,8 +91,7 @@ final class Authority {
     Authority extendTo(Instant end) throws IOException, GeneralSecurityException {
         if (!hasSigned(certificate)) {
             throw new CliException(
-                    ExitCode.REFUSED,
-                    "only its issuer can renew this authority: " + certificate.getIssuerX500Principal());
+                    ExitCode.REFUSED, "only its issuer can renew this CA: " + certificate.getIssuerX500Principal());
         }
         List<X509Certificate> all = new ArrayList<>(trusted);
         all.set(
@@ -107,7 +106,7 @@ final class Authority {
             throws IOException, GeneralSecurityException {
         if (end().isBefore(Instant.now())) {
             throw new CliException(
-                    ExitCode.REFUSED, "the authority expired on " + end() + "; run 'quorumgate tls renew --authority'");
+                    ExitCode.REFUSED, "the CA expired on " + end() + "; run 'quorumgate tls renew --authority'");
         }
         return CertificateBuilder.leaf(subject, subjectKey, end.isBefore(end()) ? end : end(), certificate, key);
     }

@@ -129,8 +129,7 @@ final class CertificateBuilder {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(key)));
         } catch (OperatorCreationException e) {
-            throw new CliException(
-                    ExitCode.FAILED, "the key of the authority must be an EC or RSA key: " + e.getMessage());
+            throw new CliException(ExitCode.FAILED, "the CA key must be an EC or RSA key: " + e.getMessage());
         }
     }
 }

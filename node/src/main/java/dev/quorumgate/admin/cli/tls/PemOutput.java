@@ -45,7 +45,7 @@ final class PemOutput {
         Path folder = file.toAbsolutePath().resolveSibling("");
         if (!Files.isDirectory(folder)) {
             if (Files.exists(folder)) {
-                throw new IOException("'" + folder + "' is not a folder");
+                throw new IOException("'" + folder + "' is not a directory");
             }
             Files.createDirectories(folder);
         }

@@ -31,8 +31,9 @@ abstract class SigningVerb extends TlsVerb {
 
     final void warnIfShortened(Authority authority, Instant end) {
         if (authority.end().plus(Duration.ofDays(1)).isBefore(end)) {
-            say("warning: the authority expires on " + authority.end()
-                    + ", and its certificates with it; extend it with: " + command("renew --authority"));
+            say("warning: the CA expires on " + authority.end()
+                    + ", which also invalidates the certificates that it signed; extend it with: "
+                    + command("renew --authority"));
         }
     }
 }

@@ -35,7 +35,7 @@ record Subject(Role role, String name, List<String> alternativeNames) {
 
     Subject {
         if (name.equalsIgnoreCase(PemFiles.AUTHORITIES) || name.equalsIgnoreCase(Authority.KEY)) {
-            throw new CliException(ExitCode.USAGE, "'" + name + "' is a file of the authority; use another name");
+            throw new CliException(ExitCode.USAGE, "'" + name + "' is reserved for a CA file; use another name");
         }
         alternativeNames = alternativeNames.stream()
                 .map(AlternativeNames::canonical)

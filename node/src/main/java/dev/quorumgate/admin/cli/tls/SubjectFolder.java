@@ -51,7 +51,7 @@ record SubjectFolder(String name, Path path) {
             throw new CliException(
                     ExitCode.REFUSED,
                     "'" + path + "' belongs to the " + before.role().word()
-                            + " of that name; use another name, or delete the folder");
+                            + " of that name; use another name, or delete the directory");
         }
         Subject subject = before.with(wanted.alternativeNames());
         if (!Files.exists(files().key())) {
@@ -76,7 +76,8 @@ record SubjectFolder(String name, Path path) {
         if (Files.exists(files().key())) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + files().key() + "' has no certificate beside it; restore that, or delete the key");
+                    "'" + files().key()
+                            + "' has no certificate next to it; restore the certificate, or delete the key");
         }
         KeyPair keys = CertificateBuilder.newKeys();
         // The key comes last, so that an interrupted command can be repeated.

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code tls init}: creates an authority. */
-@Command(name = "init", description = "Create a certificate authority: ca.crt and ca.key. An existing one is kept.")
+@Command(name = "init", description = "Create a certificate authority (CA): ca.crt and ca.key. An existing CA is kept.")
 public final class TlsInitVerb extends TlsVerb {
     @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
     private int days = Authority.DAYS;
@@ -23,7 +23,7 @@ public final class TlsInitVerb extends TlsVerb {
         table.add(folder(), authority.certificate(), exists ? Result.UNCHANGED : Result.CREATED);
         show(table.report());
         say("keep " + folder().resolve(Authority.KEY) + " secret, and back it up; the nodes do not need it");
-        say("next, create the certificates of the nodes: " + command("node HOST..."));
+        say("next, create the node certificates: " + command("node HOST..."));
         return ExitCode.DONE;
     }
 
@@ -33,7 +33,7 @@ public final class TlsInitVerb extends TlsVerb {
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + folder() + "' already has an authority, but " + e.getMessage()
+                    "'" + folder() + "' already has a CA, but " + e.getMessage()
                             + "; restore the file, or use another --dir");
         }
     }

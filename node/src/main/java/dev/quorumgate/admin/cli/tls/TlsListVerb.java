@@ -13,8 +13,8 @@ import picocli.CommandLine.Command;
 /** {@code tls list}: shows when the certificates in a folder expire. */
 @Command(
         name = "list",
-        description =
-                "Show when the authority and its certificates expire. --dir can also be the folder of a node or operator.")
+        description = "Show when the CA and its certificates expire. --dir can also be the certificate directory"
+                + " of a node or operator.")
 public final class TlsListVerb extends TlsVerb {
     private static final Duration SOON = Duration.ofDays(30);
 
@@ -39,7 +39,7 @@ public final class TlsListVerb extends TlsVerb {
             String words = isAuthorityDue ? "renew --authority" : "renew";
             say(
                     itself.hasCertificate()
-                            ? "next, on the machine with the authority: quorumgate tls " + words
+                            ? "next, on the machine with the CA: quorumgate tls " + words
                             : "next: " + command(words));
         }
         return ExitCode.DONE;

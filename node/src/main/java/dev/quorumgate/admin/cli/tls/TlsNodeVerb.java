@@ -12,14 +12,13 @@ import picocli.CommandLine.Parameters;
 /** {@code tls node}: creates the certificates of nodes. */
 @Command(
         name = "node",
-        description = "Create a folder with ca.crt, tls.crt and tls.key for each node. A valid certificate is kept.")
+        description = "Create a directory with ca.crt, tls.crt and tls.key for each node. A valid certificate is kept.")
 public final class TlsNodeVerb extends SigningVerb {
     @Parameters(
             paramLabel = "HOST",
             arity = "1..*",
-            description =
-                    "Host name or IP address under which the others reach the node. The certificate is also valid for"
-                            + " quorumgate, localhost, 127.0.0.1 and ::1.")
+            description = "Host name or IP address that other nodes and clients use to reach the node."
+                    + " The certificate is also valid for quorumgate, localhost, 127.0.0.1 and ::1.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(
@@ -35,8 +34,8 @@ public final class TlsNodeVerb extends SigningVerb {
                 .distinct()
                 .map(host -> Subject.node(host, furtherNames))
                 .toList());
-        say(
-                "next, copy each folder to its machine, make the node's user its owner, and start the node with --cluster.tls-dir=DIR");
+        say("next, copy each directory to its machine, make the node's user its owner,"
+                + " and start the node with --cluster.tls-dir=DIR");
         say("create a certificate for the command line with: " + command("operator NAME"));
         return ExitCode.DONE;
     }

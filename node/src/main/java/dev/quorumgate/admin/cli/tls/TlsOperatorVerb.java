@@ -11,9 +11,8 @@ import picocli.CommandLine.Parameters;
 /** {@code tls operator}: creates the certificates of operators. */
 @Command(
         name = "operator",
-        description =
-                "Create a folder with ca.crt, tls.crt and tls.key for each operator. A node cannot use it. A valid"
-                        + " certificate is kept.")
+        description = "Create a directory with ca.crt, tls.crt and tls.key for each operator."
+                + " A node cannot use an operator certificate. A valid certificate is kept.")
 public final class TlsOperatorVerb extends SigningVerb {
     @Parameters(paramLabel = "NAME", arity = "1..*", description = "The name for the audit log.")
     private List<String> names = new ArrayList<>();
@@ -21,7 +20,7 @@ public final class TlsOperatorVerb extends SigningVerb {
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
         issue(names.stream().distinct().map(Subject::operator).toList());
-        say("next, give the folder to each command with --tls-dir, or: export QUORUMGATE_TLS_DIR="
+        say("next, pass the directory to each command with --tls-dir, or: export QUORUMGATE_TLS_DIR="
                 + shellWord(folder().resolve(names.get(0)).toAbsolutePath()));
         return ExitCode.DONE;
     }

@@ -8,12 +8,12 @@ import picocli.CommandLine.Option;
 
 /** The base of the {@code tls} commands, which work on the folder of an authority. */
 abstract class TlsVerb extends Verb {
-    static final String DAYS_HELP = "Days until the expiry. Default: ${DEFAULT-VALUE}.";
+    static final String DAYS_HELP = "Validity period in days. Default: ${DEFAULT-VALUE}.";
 
     private static final Path DEFAULT_FOLDER = Path.of("tls");
     private static final int DAYS_MAX = 36_500;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Folder of the authority. Default: ./tls.", order = 80)
+    @Option(names = "--dir", paramLabel = "DIR", description = "CA directory. Default: ./tls.", order = 80)
     private Path folder = DEFAULT_FOLDER;
 
     final Path folder() {

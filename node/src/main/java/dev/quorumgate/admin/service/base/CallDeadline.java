@@ -52,7 +52,7 @@ public final class CallDeadline {
         try {
             return future.get(left().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw (Exception) new TimeoutException("the time was not enough").initCause(e);
+            throw (Exception) new TimeoutException("the deadline was exceeded").initCause(e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Exception cause) {
                 throw cause;

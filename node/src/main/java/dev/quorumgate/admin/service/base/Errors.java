@@ -54,7 +54,7 @@ public final class Errors {
     }
 
     public static StatusRuntimeException noMember(Configuration members, String name) {
-        return notFound("there is no member '" + name + "'; there are: "
+        return notFound("there is no member '" + name + "'; the members are: "
                 + String.join(", ", members.all().stream().map(Member::name).toList()));
     }
 
@@ -102,7 +102,7 @@ public final class Errors {
             return status(Code.UNAVAILABLE, "this node is stopping", null);
         }
         logger.error("an admin call failed unexpectedly", failure);
-        return status(Code.INTERNAL, "internal error, see the log of the node: " + failure, null);
+        return status(Code.INTERNAL, "internal error, see the node's log: " + failure, null);
     }
 
     private StatusRuntimeException of(RequestException refusal) {
@@ -113,7 +113,7 @@ public final class Errors {
             case FORBIDDEN -> status(Code.PERMISSION_DENIED, text, null);
             case NOT_FOUND -> notFound(text);
             case UNEXPECTED_COUNT ->
-                of(new RefusedException(text, Optional.empty(), "look at them again with --dry-run", false));
+                of(new RefusedException(text, Optional.empty(), "review the matches again with --dry-run", false));
             case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE ->
                 status(Code.FAILED_PRECONDITION, text, null);
             case UNAVAILABLE, ABANDONED -> status(Code.UNAVAILABLE, text, NoQuorum.getDefaultInstance());

@@ -145,7 +145,7 @@ public final class Forwarding {
     }
 
     private static NotLeaderException changed() {
-        return new NotLeaderException("the leader has changed; ask again");
+        return new NotLeaderException("the leader has changed; try again");
     }
 
     /** The error of another member. If the member was not reached, or the connection broke during the call, the text says so. */
@@ -161,12 +161,12 @@ public final class Forwarding {
         if (!RpcChannels.wasNeverSent(status)) {
             return Status.DEADLINE_EXCEEDED
                     .withDescription("the connection to " + member.name()
-                            + " broke; it is unknown whether the command had an effect")
+                            + " was lost; it is unknown whether the command had an effect")
                     .asRuntimeException();
         }
         throw new SilentMemberException(
                 member.name(),
                 member.adminAddress(),
-                member.name() + " at " + member.adminAddress() + " does not answer: " + status.getDescription());
+                member.name() + " at " + member.adminAddress() + " does not respond: " + status.getDescription());
     }
 }

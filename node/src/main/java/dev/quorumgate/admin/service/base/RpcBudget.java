@@ -65,8 +65,7 @@ public final class RpcBudget implements Closeable {
             threads.execute(task);
         } catch (RejectedExecutionException e) {
             out.fail(Status.RESOURCE_EXHAUSTED
-                    .withDescription(
-                            "this node has " + (THREADS + WAITING) + " admin calls to answer already; ask again")
+                    .withDescription("this node has " + (THREADS + WAITING) + " admin calls pending; try again")
                     .withCause(e)
                     .asRuntimeException());
         }
@@ -79,7 +78,7 @@ public final class RpcBudget implements Closeable {
                 throw Status.RESOURCE_EXHAUSTED
                         .withDescription(
                                 "this node has " + LONG_CALLS
-                                        + " calls to answer that take long (backups, new members); ask again, or ask another node")
+                                        + " long-running calls in progress (backups, new members); try again, or use another node")
                         .asRuntimeException();
             }
             try {

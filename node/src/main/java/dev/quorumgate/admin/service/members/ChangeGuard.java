@@ -83,7 +83,7 @@ final class ChangeGuard {
             throw new RefusedException(
                     stopping.get() + " may stop at any moment, so " + refusal(action, change),
                     Optional.of(change),
-                    "restart it first, or take its permission back: quorumgate undrain " + stopping.get(),
+                    "restart it first, or revoke its permission to stop: quorumgate undrain " + stopping.get(),
                     true);
         }
     }
@@ -92,7 +92,7 @@ final class ChangeGuard {
         return action + " leaves " + count(change.after().voters(), "voter")
                 + (change.votersAfter().isEmpty() ? "" : " (" + String.join(", ", change.votersAfter()) + ")")
                 + ", of which " + change.after().healthy() + (change.after().healthy() == 1 ? " is" : " are")
-                + " healthy; a majority is " + change.after().majority();
+                + " healthy; the quorum is " + change.after().majority();
     }
 
     private static String count(int number, String what) {
@@ -103,12 +103,12 @@ final class ChangeGuard {
         Optional<Member> unhealthy =
                 from.voters().stream().filter(voter -> !isHealthy(voter.id())).findFirst();
         if (unhealthy.isPresent() && from.voters().size() > 2) {
-            return "repair " + unhealthy.get().name() + " first, or put another node in its place: quorumgate member"
-                    + " replace " + unhealthy.get().name() + " NAME=HOST:RAFTPORT:ADMINPORT";
+            return "repair " + unhealthy.get().name() + " first, or replace it: quorumgate member replace "
+                    + unhealthy.get().name() + " NAME=HOST:RAFTPORT:ADMINPORT";
         }
         return change.after().voters() == 0
                 ? "add another member and promote it first"
-                : "add another member first, or put another node in its place: quorumgate member replace";
+                : "add another member first, or replace this one: quorumgate member replace";
     }
 
     /** Whether a voter counts for the majority: its admin port says so, and its Raft port answers this leader. */
@@ -144,7 +144,7 @@ final class ChangeGuard {
     void requireSettled(Member added, Configuration now) throws RefusedException {
         if (now.isVoter(added.id()) && !isHealthy(added.id())) {
             throw new RefusedException(
-                    added.name() + " has got a vote but is not healthy, so the old member stays for now",
+                    added.name() + " was promoted but is not healthy, so the old member stays for now",
                     Optional.empty(),
                     "repair " + added.name() + ", then run the same command again to finish the replacement",
                     false);
@@ -159,7 +159,7 @@ final class ChangeGuard {
         for (Member other : view.configuration().nonVoters()) {
             if (!other.id().equals(removed.id()) && view.of(other.id()).isEmpty()) {
                 throw new RefusedException(
-                        other.name() + ", which has no vote, does not answer; no member can be added until it does",
+                        other.name() + ", a non-voter, does not respond; no member can be added until it does",
                         Optional.empty(),
                         "start it, or: quorumgate member remove " + other.name(),
                         false);
@@ -172,20 +172,20 @@ final class ChangeGuard {
         Optional<NodeReport> report = view.of(member.id());
         String why = "";
         if (report.isEmpty()) {
-            why = "it does not answer";
+            why = "it does not respond";
         } else if (report.get().role() != RaftStatus.Role.NON_VOTER) {
-            why = "it does not receive the log";
+            why = "it is not receiving the Raft log";
         } else if (view.commitIndex() - report.get().appliedIndex() > LAG_MAX) {
             why = "it is " + (view.commitIndex() - report.get().appliedIndex()) + " entries behind";
         } else if (silence(member.id()).isEmpty()) {
-            why = "the leader sends nothing to it just now";
+            why = "the leader is not currently replicating to it";
         } else if (silence(member.id()).get().compareTo(CONTACT_MAX) > 0) {
             why = "the leader has not heard from it for "
                     + silence(member.id()).get().toSeconds() + " s";
         }
         if (!why.isEmpty()) {
             throw new RefusedException(
-                    member.name() + " cannot be given a vote yet: " + why,
+                    member.name() + " cannot be promoted yet: " + why,
                     Optional.empty(),
                     "wait until it has caught up: quorumgate status",
                     false);
@@ -209,12 +209,12 @@ final class ChangeGuard {
             // A name is not resolved, because on Debian the name of this machine leads to loopback only here.
             if (Member.isLoopback(voter.host())) {
                 throw new RefusedException(
-                        voter.name() + " is known at " + voter.raftAddress() + ", which " + added.name() + " at "
+                        voter.name() + " advertises " + voter.raftAddress() + ", which " + added.name() + " at "
                                 + added.raftAddress() + " could not reach",
                         Optional.empty(),
                         view.configuration().all().size() == 1
                                 ? "start it again with --cluster.advertise-address=HOST"
-                                : "have it move first: start it with --cluster.advertise-address=HOST:RAFTPORT and"
+                                : "change its address first: start it with --cluster.advertise-address=HOST:RAFTPORT and"
                                         + " --cluster.join added to its flags, then: quorumgate member replace "
                                         + voter.name(),
                         false);

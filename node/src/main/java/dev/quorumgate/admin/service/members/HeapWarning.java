@@ -33,7 +33,8 @@ record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
         return node.name() + " has a heap of only " + ByteCount.text(plan.heapBytes())
                 + ". With it, the trash of all members shrinks from " + ByteCount.text(before) + " to "
                 + ByteCount.text(after)
-                + ", and forgets the oldest deletions that do not fit. The room for OTLP senders"
-                + " and idempotency keys may shrink too. Give it more memory (" + Alarm.HEAP_SETTING + ")";
+                + ", and drops the oldest deletions that do not fit."
+                + " The space for OTLP senders and idempotency keys may shrink too. Give the node more memory ("
+                + Alarm.HEAP_SETTING + ")";
     }
 }

@@ -24,11 +24,11 @@ final class LeavingLeader {
         }
         NodeId next = guard.nextLeader(removed)
                 .orElseThrow(() -> new RefusedException(
-                        removed.name() + " leads, and no other voter can",
+                        removed.name() + " is the leader, and no other voter can take over",
                         Optional.empty(),
                         "repair the other members first: quorumgate status",
                         false));
         Member leader = deadline.await(admin.transferLeadership(next, deadline.left()));
-        throw new NotLeaderException(leader.name() + " leads now");
+        throw new NotLeaderException(leader.name() + " is now the leader");
     }
 }

@@ -61,7 +61,7 @@ public final class MembershipCalls {
         WaitingNode waiting = newNodes.await(wanted, request.getWaitMillis(), deadline, before.all());
         if (waiting.previousId().isPresent()) {
             throw new RefusedException(
-                    wanted.getName() + " was a member at another address, and waits to be one again with its data",
+                    wanted.getName() + " was a member at another address, and is waiting to rejoin with its data",
                     Optional.empty(),
                     "quorumgate member replace " + waiting.previousId().get().name() + " " + waiting.node(),
                     false);
@@ -141,7 +141,7 @@ public final class MembershipCalls {
         if (!NewNodes.isAt(known.get(), wanted) || newNodes.find(wanted).isPresent()) {
             throw Status.ALREADY_EXISTS
                     .withDescription(wanted.getName() + " is a member at "
-                            + known.get() + "; to have another node in its place: quorumgate member replace "
+                            + known.get() + "; to replace it: quorumgate member replace "
                             + wanted.getName() + " "
                             + NewNodes.placeholder(wanted))
                     .asRuntimeException();

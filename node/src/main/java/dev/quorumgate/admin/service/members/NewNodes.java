@@ -47,11 +47,11 @@ final class NewNodes {
     /** @throws io.grpc.StatusRuntimeException if the name or an address is invalid */
     static void check(MemberAddress wanted) {
         if (!NAME.matcher(wanted.getName()).matches()) {
-            throw Errors.invalid("'" + wanted.getName() + "' is no name of a member");
+            throw Errors.invalid("'" + wanted.getName() + "' is not a valid member name");
         }
         for (String address : List.of(wanted.getRaftAddress(), wanted.getAdminAddress())) {
             if (!ADDRESS.matcher(address).matches()) {
-                throw Errors.invalid("'" + address + "' is no address; expected HOST:PORT");
+                throw Errors.invalid("'" + address + "' is not a valid address; expected HOST:PORT");
             }
         }
     }
@@ -81,8 +81,8 @@ final class NewNodes {
                 .filter(member -> beganAlone && member.id().suffix().isEmpty())
                 .findFirst()
                 .map(first -> first.name()
-                        + " began alone. From now on, add this flag to those it is started with, or it begins an empty"
-                        + " cluster when its data is lost: "
+                        + " was bootstrapped as a single node. Add this flag to its startup flags,"
+                        + " or it will bootstrap an empty cluster if its data is lost: "
                         + joining(members.all().stream()
                                 .filter(member -> !member.equals(first))
                                 .toList()))
@@ -126,7 +126,7 @@ final class NewNodes {
         while (true) {
             if (Context.current().isCancelled()) {
                 // After Ctrl-C, an operator does not expect a membership change.
-                throw new CancellationException("the caller has gone, nothing was changed");
+                throw new CancellationException("the client disconnected; nothing was changed");
             }
             Optional<WaitingNode> found = find(wanted);
             if (found.isEmpty()) {
@@ -157,25 +157,25 @@ final class NewNodes {
                 .filter(node -> node.name().equals(wanted.getName()))
                 .findFirst();
         if (elsewhere.isPresent()) {
-            return "a node waits as " + elsewhere.get().brief() + ", none at " + wanted.getRaftAddress() + " and "
-                    + wanted.getAdminAddress() + "; name it as it waits";
+            return "a node is waiting as " + elsewhere.get().brief() + ", not at " + wanted.getRaftAddress() + " and "
+                    + wanted.getAdminAddress() + "; specify the waiting node's addresses";
         }
         String others = membership.waiting().stream()
                 .map(each -> "quorumgate " + WaitingNode.commandFor(each.node(), members))
                 .collect(Collectors.joining("; "));
         if (!others.isEmpty()) {
-            return "no node waits under the name " + wanted.getName() + ". The waiting nodes need: " + others
+            return "no waiting node is named " + wanted.getName() + ". To add the waiting nodes: " + others
                     + ". To start another one: " + startCommand(wanted, members);
         }
         return PortCheck.problem(wanted.getAdminAddress(), CONNECT_TIMEOUT)
                         .join()
                         .isEmpty()
-                ? "a node runs at " + wanted.getAdminAddress() + ", but has not asked to be added. It needs "
+                ? "a node is running at " + wanted.getAdminAddress() + ", but has not asked to be added. It needs "
                         + joining(members)
-                        + ", and must reach that port. Its log and 'quorumgate doctor' on its machine say what it waits for"
-                : wanted.getName() + " does not wait to be added, and the leader cannot connect to "
+                        + ", and must reach that port. Its log and 'quorumgate doctor' on its machine show what it is waiting for"
+                : wanted.getName() + " is not waiting to be added, and the leader cannot connect to "
                         + wanted.getAdminAddress()
-                        + ". If it runs, its log says what it waits for. Otherwise start it with: "
+                        + ". If it is running, its log shows what it is waiting for. Otherwise start it with: "
                         + startCommand(wanted, members);
     }
 }

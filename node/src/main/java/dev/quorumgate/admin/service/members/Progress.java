@@ -60,7 +60,7 @@ final class Progress {
                 .setNote(
                         members.isVoter(member.id())
                                 ? ""
-                                : member.name() + " has no vote; to give it one: quorumgate member promote "
+                                : member.name() + " is a non-voter; to promote it: quorumgate member promote "
                                         + member.name())
                 .build();
     }

@@ -118,9 +118,9 @@ final class ReplaceCall {
                 members.isVoter(oldMember.id()) && (!members.isVoter(newMember.id()) || mayBeHalfDone(members));
         if (!isHalfDone) {
             throw new RefusedException(
-                    newMember.name() + " is a member already, so it cannot replace " + oldMember.name(),
+                    newMember.name() + " is already a member, so it cannot replace " + oldMember.name(),
                     Optional.empty(),
-                    "to take " + oldMember.name() + " out: quorumgate member remove " + oldMember.name(),
+                    "to remove " + oldMember.name() + ": quorumgate member remove " + oldMember.name(),
                     false);
         }
     }
@@ -156,7 +156,7 @@ final class ReplaceCall {
             boolean hasSameName, Optional<Member> added, Configuration before, MemberAddress wanted) {
         if (!hasSameName && added.isEmpty() && before.named(wanted.getName()).isPresent()) {
             throw Status.ALREADY_EXISTS
-                    .withDescription(wanted.getName() + " is a member itself; choose another name")
+                    .withDescription(wanted.getName() + " is already a member; choose another name")
                     .asRuntimeException();
         }
     }
@@ -171,8 +171,8 @@ final class ReplaceCall {
         }
         if (plan.removesOldFirst() && before.voters().size() < VOTERS_MIN_FOR_SAME_NAME) {
             throw new RefusedException(
-                    "with fewer than three voters " + oldMember
-                            + " cannot be replaced by a node of the same name: it would" + " have to go first",
+                    "with fewer than three voters, " + oldMember
+                            + " cannot be replaced by a node of the same name: it would have to be removed first",
                     Optional.empty(),
                     "start the new node with another --cluster.node-id",
                     false);
@@ -197,7 +197,8 @@ final class ReplaceCall {
         if (plan.oldMember().isPresent()
                 && !now.has(plan.oldMember().get().id())
                 && !now.has(waiting.node().id())) {
-            throw new ChangeUnderWayException("the members have changed meanwhile; look again");
+            throw new ChangeUnderWayException(
+                    "the membership has changed in the meantime; check 'quorumgate member list'");
         }
         requireOwnPlace(waiting, plan);
         return waiting.node();
@@ -211,14 +212,15 @@ final class ReplaceCall {
         Member oldMember = plan.oldMember().get();
         if (!waiting.previousId().get().equals(oldMember.id())) {
             throw new RefusedException(
-                    waiting.node().name() + " waits with the data of another member",
+                    waiting.node().name() + " is waiting with another member's data",
                     Optional.empty(),
                     "give it an empty --storage.path",
                     false);
         }
         if (!plan.votes()) {
             throw new RefusedException(
-                    oldMember.name() + " has no vote, and such a member cannot move with its data",
+                    oldMember.name()
+                            + " is a non-voter, and a non-voter cannot change its address while keeping its data",
                     Optional.empty(),
                     "quorumgate member remove " + oldMember.name() + ", then add it with an empty --storage.path",
                     false);
@@ -253,7 +255,7 @@ final class ReplaceCall {
         String step = next.all().size() < now.all().size()
                 ? "removing the old member"
                 : now.has(plan.newMember().id()) ? "promoting " + newMember : "adding " + newMember;
-        return "replacing " + plan.oldMember().map(Member::name).orElse(newMember) + " by " + plan.newMember() + ": "
+        return "replacing " + plan.oldMember().map(Member::name).orElse(newMember) + " with " + plan.newMember() + ": "
                 + step;
     }
 

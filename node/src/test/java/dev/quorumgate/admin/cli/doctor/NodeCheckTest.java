@@ -57,7 +57,7 @@ class NodeCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, no such name, repair the DNS", "false, No subject alternative DNS name, is n2 running"})
+    @CsvSource({"true, no such name, fix DNS resolution", "false, No subject alternative DNS name, is n2 running"})
     void blamesTheDnsOnlyForAFailedLookup(boolean isUnresolved, String problem, String advice) {
         DiagnoseReply.Builder reply = healthy();
         reply.getReachBuilder(0).setProblem(problem).setUnresolved(isUnresolved);

@@ -48,13 +48,13 @@ class ScrapeConfigCheckTest {
 
     @Test
     void acceptsTheRecommendedConfiguration() {
-        assertThat(check(AS_ADVISED, THREE)).containsExactly("OK: no common mistake found");
+        assertThat(check(AS_ADVISED, THREE)).containsExactly("OK: no common error found");
     }
 
     @Test
     void acceptsAPushgatewaysConfigurationForOneNode() {
         assertThat(check(FOR_A_PUSHGATEWAY, new ScrapeConfigCheck.Cluster(Set.of("127.0.0.1"), 1, List.of())))
-                .containsExactly("OK: no common mistake found");
+                .containsExactly("OK: no common error found");
     }
 
     @ParameterizedTest(name = "{2}")
@@ -65,7 +65,7 @@ class ScrapeConfigCheckTest {
             job_name: quorumgate-pushed | job_name: quorumgate-pushed, scrape_interval: 10m | ERROR: scraped every 600 s
             job_name: quorumgate-pushed | job_name: quorumgate-pushed, scrape_interval: 150s | WARNING: scraped every 150 s
             [node] | [pushed] | ERROR: each pushed series is scraped by several jobs
-            [node] | [all] | ERROR: collect[]=all is answered with 400
+            [node] | [all] | ERROR: collect[]=all returns 400
             [pushed] | [node] | ERROR: no job scrapes the pushed series
             {targets: ["host1:9091"]}, | '' | WARNING: it scrapes 2 of 3 nodes
             scrape_configs: | rules: | ERROR: no job in it seems to scrape this cluster
@@ -113,12 +113,12 @@ class ScrapeConfigCheckTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            scheme: http                                                | 2 | ERROR: the nodes ask for a password
-            authorization: {credentials: secret}                        | 2 | ERROR: the nodes ask for a password
-            basic_auth: {username: prometheus}                          | 2 | ERROR: the nodes ask for a password
+            scheme: http                                                | 2 | ERROR: the nodes require basic auth
+            authorization: {credentials: secret}                        | 2 | ERROR: the nodes require basic auth
+            basic_auth: {username: prometheus}                          | 2 | ERROR: the nodes require basic auth
             basic_auth: {password: secret}                              | 2 | ERROR: no node has the user ""
             basic_auth: {username: promethues, password: secret}        | 2 | ERROR: no node has the user "promethues"
-            basic_auth: {username: batch, password: secret}             | 2 | ERROR: the user "batch" lacks the right
+            basic_auth: {username: batch, password: secret}             | 2 | ERROR: the user "batch" lacks the permission
             basic_auth: {username: etl, password: secret}               | 1 | ERROR: the user "etl" may scrape only some
             basic_auth: {username: prometheus, password_file: password} | 1 | OK
             basic_auth: {username: ops, password_ref: password}         | 1 | OK
@@ -139,9 +139,9 @@ class ScrapeConfigCheckTest {
 
         assertThat(check(withEachJob("basic_auth: {username: prometheus, password: secret}"), THREE, access))
                 .hasSize(2)
-                .allMatch(each -> each.startsWith("ERROR: a client without a user lacks the right"));
+                .allMatch(each -> each.startsWith("ERROR: an anonymous client lacks the permission"));
         assertThat(check(withEachJob("tls_config: {cert_file: prometheus.crt}"), THREE, access))
-                .containsExactly("OK: no common mistake found");
+                .containsExactly("OK: no common error found");
     }
 
     @Test
@@ -149,7 +149,7 @@ class ScrapeConfigCheckTest {
         ScrapeAccess access = new ScrapeAccess(true, Set.of(), Rules.NONE);
 
         assertThat(check(AS_ADVISED, THREE, access)).containsExactly("ERROR: the nodes use TLS, and the job does not");
-        assertThat(check(withEachJob("scheme: https"), THREE, access)).containsExactly("OK: no common mistake found");
+        assertThat(check(withEachJob("scheme: https"), THREE, access)).containsExactly("OK: no common error found");
     }
 
     private static String withEachJob(String setting) {

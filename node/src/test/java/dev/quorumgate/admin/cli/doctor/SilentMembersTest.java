@@ -20,7 +20,7 @@ class SilentMembersTest {
 
         assertThat(errors(status)).singleElement().satisfies(error -> {
             assertThat(error.where()).isEqualTo("n2");
-            assertThat(error.what()).contains("refused", "fewer than a majority", "NO_LEADER");
+            assertThat(error.what()).contains("refused", "too few for a quorum", "NO_LEADER");
             assertThat(error.advice()).contains("recover plan");
         });
     }
@@ -59,7 +59,7 @@ class SilentMembersTest {
                         .build());
         silent.report(findings);
 
-        assertThat(findings.all().get(0).what()).startsWith("it answers n2, but not n1");
+        assertThat(findings.all().get(0).what()).startsWith("it responds to n2, but not to n1");
     }
 
     @Test

@@ -134,7 +134,7 @@ class TlsVerbsTest {
 
         folder = temp.resolve("expired");
         Authority.create(folder, Instant.now().minusSeconds(60));
-        assertThat(tls(ExitCode.REFUSED, "node", "host1")).contains("the authority expired");
+        assertThat(tls(ExitCode.REFUSED, "node", "host1")).contains("the CA expired");
         tls(ExitCode.DONE, "renew", "--authority");
         assertThat(tls(ExitCode.DONE, "node", "host1")).contains("in 364d");
     }
@@ -184,7 +184,7 @@ class TlsVerbsTest {
         assertThat(tls(ExitCode.USAGE, "node", "host1", "--days=0")).contains("--days");
         folder = folder.resolve("ca.crt");
         assertThat(tls(ExitCode.NOT_FOUND, "node", "host1")).contains("quorumgate tls init");
-        assertThat(tls(ExitCode.FAILED, "init")).contains("is not a folder");
+        assertThat(tls(ExitCode.FAILED, "init")).contains("is not a directory");
     }
 
     private PemFiles files(String name) {

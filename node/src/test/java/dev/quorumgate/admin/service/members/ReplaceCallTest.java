@@ -57,7 +57,7 @@ class ReplaceCallTest {
 
         assertThatThrownBy(() -> replace("n2", address("n5", "n5:1", "n5:2")))
                 .isInstanceOf(RefusedException.class)
-                .hasMessage("n5 is a member already, so it cannot replace n2")
+                .hasMessage("n5 is already a member, so it cannot replace n2")
                 .satisfies(failure ->
                         assertThat(((RefusedException) failure).instead()).endsWith("quorumgate member remove n2"));
     }
@@ -87,7 +87,7 @@ class ReplaceCallTest {
 
         assertThat(answers.taken).singleElement().satisfies(answer -> {
             assertThat(answer.getNothingToDo()).isTrue();
-            assertThat(answer.getNote()).isEqualTo("n5 has no vote; to give it one: quorumgate member promote n5");
+            assertThat(answer.getNote()).isEqualTo("n5 is a non-voter; to promote it: quorumgate member promote n5");
         });
     }
 
