@@ -10,11 +10,23 @@
 ARG BASE=docker.io/library/debian:trixie-slim
 
 FROM $BASE AS build
-# The package of the JDK needs this folder for its man pages, and a slim image does not have it.
+# The JDK package needs this directory for its man pages, and a slim image does not have it.
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get update \
  && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven unzip busybox ca-certificates \
  && rm -rf /var/lib/apt/lists/*
+# Builds the project without its sources, so that Maven's downloads stay cached in this layer until a pom.xml changes. One .proto
+# file makes Maven download protoc, which dependency:go-offline would miss. A cache mount would not work in Docker's legacy builder.
+WORKDIR /dependencies
+COPY .mvn .mvn
+COPY pom.xml ./
+COPY proto/pom.xml proto/
+COPY node/pom.xml node/
+COPY cluster-tests/pom.xml cluster-tests/
+RUN mkdir -p proto/src/main/proto node/src/main/jte \
+ && echo 'syntax = "proto3";' >proto/src/main/proto/empty.proto \
+ && mvn -B -q -Pquick -Dmaven.test.skip=true -pl proto,node package \
+ && rm -r proto/target node/target
 WORKDIR /src
 COPY . .
 ARG BUILD_REVISION=unknown
@@ -31,12 +43,12 @@ COPY --from=build /opt/quorumgate /opt/quorumgate
 # Health checks that were written for prom/pushgateway use its wget and nc.
 COPY --from=build /bin/busybox /bin/busybox
 COPY docker/entrypoint docker/healthy /usr/local/bin/
-# A new volume gets the mode of its folder, and the container may run as any user. The files in it are private.
+# A new volume gets the mode of its directory, and the container may run as any user. The files in it are private.
 RUN ln -s /opt/quorumgate/bin/quorumgate /usr/local/bin/quorumgate \
  && ln -s busybox /bin/wget && ln -s busybox /bin/nc \
  && install -d -m 1777 -o 65534 -g 65534 /data /pushgateway
 USER 65534:65534
-# Only a default: with --persistence.file, a new data folder goes beside that file, onto the volume of the Pushgateway.
+# Only a default: with --persistence.file, a new data directory is created next to that file, on the Pushgateway's volume.
 ENV QUORUMGATE_DEFAULT_STORAGE_PATH=/data
 VOLUME /data
 WORKDIR /data
