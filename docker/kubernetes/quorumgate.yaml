@@ -21,6 +21,7 @@ metadata:
   name: quorumgate
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
 spec:
   podSelector:
     matchLabels:
@@ -50,6 +51,7 @@ metadata:
   name: quorumgate
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
 spec:
   maxUnavailable: 1
   selector:
@@ -62,6 +64,7 @@ metadata:
   name: quorumgate-balancer
   labels:
     app.kubernetes.io/name: quorumgate-balancer
+    app.kubernetes.io/version: 0.4.0
 data:
   haproxy.cfg: |
     # HAProxy 2.6 or newer in front of three nodes. docker/compose.yaml uses this file unchanged. Elsewhere, set the addresses of the
@@ -317,6 +320,7 @@ metadata:
   name: quorumgate
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
 data:
   QUORUMGATE_CLUSTER_INITIAL_MEMBERS: quorumgate-0=quorumgate-0.quorumgate-nodes:9191:9192,quorumgate-1=quorumgate-1.quorumgate-nodes:9191:9192,quorumgate-2=quorumgate-2.quorumgate-nodes:9191:9192
   # If the cluster exists, a node with an empty volume waits to be added: quorumgate member add, or replace.
@@ -330,8 +334,9 @@ kind: Service
 metadata:
   name: quorumgate
   labels:
-    app.kubernetes.io/name: quorumgate
     app.kubernetes.io/component: gateway
+    app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
 spec:
   type: ClusterIP
   internalTrafficPolicy: Cluster
@@ -349,6 +354,7 @@ metadata:
   name: quorumgate-nodes
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -368,6 +374,7 @@ metadata:
   name: quorumgate-0
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/component: node
 spec:
   publishNotReadyAddresses: true
@@ -384,6 +391,7 @@ metadata:
   name: quorumgate-1
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/component: node
 spec:
   publishNotReadyAddresses: true
@@ -400,6 +408,7 @@ metadata:
   name: quorumgate-2
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/component: node
 spec:
   publishNotReadyAddresses: true
@@ -417,6 +426,7 @@ metadata:
   name: quorumgate-balancer
   labels:
     app.kubernetes.io/name: quorumgate-balancer
+    app.kubernetes.io/version: 0.4.0
 spec:
   updateStrategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
@@ -509,6 +519,7 @@ metadata:
   name: quorumgate
   labels:
     app.kubernetes.io/name: quorumgate
+    app.kubernetes.io/version: 0.4.0
 spec:
   replicas: 3
   serviceName: quorumgate-nodes
@@ -583,7 +594,7 @@ spec:
               memory: 1024Mi
             requests:
               cpu: 250m
-              memory: 256Mi
+              memory: 512Mi
           # Restoring a backup takes time, and a pod in maintenance never passes this probe. So it has a day.
           startupProbe:
             httpGet: {path: "/-/healthy?scope=process", port: http}

@@ -93,12 +93,12 @@ trustedProxies: []
 clusterTls:
   secretName: ""
 
-# The size of the heap follows the memory limit, and the chart refuses a limit below 256Mi. The request is enough for 1,000 groups;
+# The size of the heap follows the memory limit, and the chart refuses a limit below 256Mi. The request is enough for 10,000 groups;
 # raise it as they grow. A default request is lowered to your limit, and a default limit is raised to your request. If extraVars
 # sets the size of the heap, or takes Java options from elsewhere, the default limit becomes 2Gi; write 1Gi to keep it.
 # "helm upgrade --reuse-values" keeps the defaults of the installed chart, so with it, set both the request and the limit.
 resources:
-  requests: {cpu: 250m, memory: 256Mi}
+  requests: {cpu: 250m, memory: 512Mi}
   limits: {memory: 1024Mi}
 
 # burst answers the first pushes after a start soonest. throughput takes more pushes under a lasting load. By default, a node

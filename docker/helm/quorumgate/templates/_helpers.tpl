@@ -30,6 +30,30 @@ app.kubernetes.io/name: {{ include "quorumgate.name" . }}-balancer
 {{- end -}}
 
 {{/*
+Takes the root and, optionally, labels that take precedence. Returns them with Helm's standard labels, for an object's metadata.
+Not for selectors or volume claim templates, which are immutable, nor for pod templates, where a new chart version would restart the pods.
+*/}}
+{{- define "quorumgate.objectLabels" -}}
+{{- $root := first . -}}
+{{- $labels := include "quorumgate.labels" $root | fromYaml -}}
+{{- $_ := set $labels "app.kubernetes.io/instance" $root.Release.Name -}}
+{{- $_ := set $labels "app.kubernetes.io/managed-by" $root.Release.Service -}}
+{{- $_ := set $labels "app.kubernetes.io/version" (include "quorumgate.labelValue" $root.Chart.AppVersion) -}}
+{{- $_ := set $labels "helm.sh/chart" (include "quorumgate.labelValue" (print $root.Chart.Name "-" $root.Chart.Version)) -}}
+{{- range $key, $value := rest . | first | default dict }}{{ $_ := set $labels $key $value }}{{ end -}}
+{{- toYaml $labels -}}
+{{- end -}}
+
+{{- define "quorumgate.balancerObjectLabels" -}}
+{{- include "quorumgate.objectLabels" (list . (include "quorumgate.balancerLabels" . | fromYaml)) -}}
+{{- end -}}
+
+{{/* Makes a version a valid label value. Tools such as Flux append "+" and a revision to it. */}}
+{{- define "quorumgate.labelValue" -}}
+{{- regexReplaceAll "[^A-Za-z0-9._-]" . "_" | trunc 63 | trimAll "._-" -}}
+{{- end -}}
+
+{{/*
 Takes the root and the values of an image. CRI-O refuses a short name, so the two default names get their registries here. A default
 in values.yaml would break the values that set only the registry, or only a repository that includes its registry.
 scripts/release adds the annotation publishedImage to the chart of a release. Images are published from 0.3.0 on.

@@ -3,7 +3,7 @@
 
 {{/* The defaults in values.yaml. Helm merges them into the values, so a template can recognize them only by comparing. */}}
 {{- define "quorumgate.defaultResources" -}}
-resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 1024Mi}}
+resources: {requests: {cpu: 250m, memory: 512Mi}, limits: {memory: 1024Mi}}
 balancer.resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 512Mi}}
 {{- end -}}
 

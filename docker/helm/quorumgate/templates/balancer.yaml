@@ -7,7 +7,7 @@ kind: ConfigMap
 metadata:
   {{- include "quorumgate.metadata" (list . "-balancer") | nindent 2 }}
   labels:
-    {{- include "quorumgate.balancerLabels" . | nindent 4 }}
+    {{- include "quorumgate.balancerObjectLabels" . | nindent 4 }}
 data:
   haproxy.cfg: |
     {{- $configuration | trim | nindent 4 | replace "\n    \n" "\n\n" }}
@@ -20,7 +20,7 @@ kind: {{ $balancer.kind }}
 metadata:
   {{- include "quorumgate.metadata" (list . "-balancer") | nindent 2 }}
   labels:
-    {{- include "quorumgate.balancerLabels" . | nindent 4 }}
+    {{- include "quorumgate.balancerObjectLabels" . | nindent 4 }}
 spec:
   {{- if eq $balancer.kind "Deployment" }}
   replicas: {{ $balancer.replicaCount }}

@@ -1,5 +1,4 @@
 {{- $name := include "quorumgate.name" . }}
-{{- $labels := include "quorumgate.labels" . | fromYaml }}
 {{- with $rule := .Values.prometheusRule }}
 {{- if $rule.enabled }}
 {{- $alerts := $.Files.Get "alerts.yml" }}
@@ -14,7 +13,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ $rule.namespace | default $.Values.serviceMonitor.namespace | default (include "quorumgate.namespace" $) }}
   labels:
-    {{- merge dict ($rule.additionalLabels | default $.Values.serviceMonitor.additionalLabels | default dict) $labels | toYaml | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list $ ($rule.additionalLabels | default $.Values.serviceMonitor.additionalLabels)) | nindent 4 }}
 spec:
   {{- fromYaml $alerts | toYaml | nindent 2 }}
 {{- end }}
@@ -28,7 +27,7 @@ metadata:
   name: {{ $name }}-dashboard
   namespace: {{ $dashboard.namespace | default (include "quorumgate.namespace" $) }}
   labels:
-    {{- merge dict ($dashboard.labels | default (dict "grafana_dashboard" "1")) $labels | toYaml | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list $ ($dashboard.labels | default (dict "grafana_dashboard" "1"))) | nindent 4 }}
   {{- with $dashboard.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

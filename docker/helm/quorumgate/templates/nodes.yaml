@@ -15,7 +15,7 @@ kind: ConfigMap
 metadata:
   {{- include "quorumgate.metadata" (list . "") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
 data:
   QUORUMGATE_CLUSTER_INITIAL_MEMBERS: {{ include "quorumgate.initialMembers" . }}
   # If the cluster exists, a node with an empty volume waits to be added: quorumgate member add, or replace.
@@ -34,7 +34,7 @@ kind: StatefulSet
 metadata:
   {{- include "quorumgate.metadata" (list . "") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
   {{- with .Values.deploymentAnnotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

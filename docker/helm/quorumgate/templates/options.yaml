@@ -9,10 +9,7 @@ metadata:
   namespace: {{ . }}
   {{- end }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
-    {{- with .Values.serviceAccountLabels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "quorumgate.objectLabels" (list . .Values.serviceAccountLabels) | nindent 4 }}
 automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
 {{- end }}
 {{- with .Values.webConfiguration }}
@@ -23,7 +20,7 @@ kind: Secret
 metadata:
   {{- include "quorumgate.metadata" (list $ "-users") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" $ | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list $) | nindent 4 }}
 stringData:
   web-config.yaml: |
     basic_auth_users:
@@ -42,7 +39,7 @@ kind: Ingress
 metadata:
   {{- include "quorumgate.metadata" (list . "") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
   {{- with $ingress.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

@@ -5,7 +5,7 @@ kind: NetworkPolicy
 metadata:
   {{- include "quorumgate.metadata" (list $ "") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" $ | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list $) | nindent 4 }}
 spec:
   podSelector:
     matchLabels:
@@ -41,7 +41,7 @@ kind: NetworkPolicy
 metadata:
   {{- include "quorumgate.metadata" (list $ "-balancer") | nindent 2 }}
   labels:
-    {{- include "quorumgate.balancerLabels" $ | nindent 4 }}
+    {{- include "quorumgate.balancerObjectLabels" $ | nindent 4 }}
 spec:
   podSelector:
     matchLabels:
@@ -60,7 +60,7 @@ kind: PodDisruptionBudget
 metadata:
   {{- include "quorumgate.metadata" (list $ "") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" $ | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list $) | nindent 4 }}
 spec:
   {{- if .minAvailable }}
   minAvailable: {{ .minAvailable }}
@@ -81,7 +81,7 @@ kind: PodDisruptionBudget
 metadata:
   {{- include "quorumgate.metadata" (list . "-balancer") | nindent 2 }}
   labels:
-    {{- include "quorumgate.balancerLabels" . | nindent 4 }}
+    {{- include "quorumgate.balancerObjectLabels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
   selector:

@@ -16,7 +16,7 @@ kind: {{ $route.kind | default "HTTPRoute" }}
 metadata:
   {{- include "quorumgate.metadata" (list $ (ternary "" (print "-" (kebabcase $key)) (eq $key "main"))) | nindent 2 }}
   labels:
-    {{- toYaml (merge dict ($route.labels | default dict) (include "quorumgate.labels" $ | fromYaml)) | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list $ $route.labels) | nindent 4 }}
   {{- with $route.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

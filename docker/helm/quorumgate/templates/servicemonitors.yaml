@@ -20,7 +20,7 @@ metadata:
   name: {{ $secret }}
   namespace: {{ $monitor.namespace | default $namespace }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
 stringData:
   user: {{ $user | quote }}
   password: {{ get $users $user | quote }}
@@ -34,7 +34,7 @@ metadata:
   name: {{ $name }}-pushed
   namespace: {{ $monitor.namespace | default $namespace }}
   labels:
-    {{- toYaml $labels | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list . $labels) | nindent 4 }}
 spec:
   namespaceSelector: {matchNames: [{{ $namespace }}]}
   selector:
@@ -73,7 +73,7 @@ metadata:
   name: {{ $name }}-nodes
   namespace: {{ $monitor.namespace | default $namespace }}
   labels:
-    {{- toYaml $labels | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list . $labels) | nindent 4 }}
 spec:
   namespaceSelector: {matchNames: [{{ $namespace }}]}
   selector:

@@ -6,12 +6,10 @@ kind: Service
 metadata:
   {{- include "quorumgate.metadata" (list . "") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
     app.kubernetes.io/component: gateway
     {{- /* The Pushgateway's chart gives podLabels to all objects, and monitors may select the service by them. */}}
-    {{- with omit (merge dict (.Values.serviceLabels | default dict) (.Values.podLabels | default dict)) "app.kubernetes.io/name" "app.kubernetes.io/component" }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- $custom := omit (merge dict (.Values.serviceLabels | default dict) (.Values.podLabels | default dict)) "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+    {{- include "quorumgate.objectLabels" (list . $custom) | nindent 4 }}
   {{- with .Values.serviceAnnotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
@@ -64,7 +62,7 @@ kind: Service
 metadata:
   {{- include "quorumgate.metadata" (list . "-nodes") | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -86,7 +84,7 @@ kind: Service
 metadata:
   {{- include "quorumgate.metadata" (list $ (printf "-%d" $i)) | nindent 2 }}
   labels:
-    {{- include "quorumgate.labels" $ | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list $) | nindent 4 }}
     app.kubernetes.io/component: node
 spec:
   publishNotReadyAddresses: true

@@ -84,6 +84,49 @@ class KubernetesFilesTest {
                         + "\"resources\":{\"requests\":{\"storage\":\"10Gi\"}}}}]");
     }
 
+    @Test
+    void onlyTheMetadataOfEachObjectHasTheStandardLabels() throws Exception {
+        String rendered = Chart.template("""
+                balancer: {kind: Deployment}
+                serviceAccount: {create: true}
+                webConfiguration: {basicAuthUsers: {batch: secret}}
+                networkPolicy: {customSelectors: [{podSelector: {}}]}
+                ingress: {enabled: true}
+                route: {main: {enabled: true, parentRefs: [{name: edge}]}}
+                serviceMonitor: {enabled: true}
+                prometheusRule: {enabled: true}
+                grafanaDashboard: {enabled: true}
+                """).output();
+        JsonObject standard = json("""
+                {'app.kubernetes.io/instance': quorumgate, 'app.kubernetes.io/managed-by': Helm,
+                 'app.kubernetes.io/version': '%1$s', 'helm.sh/chart': 'quorumgate-%1$s'}
+                """.formatted(Build.version()));
+
+        assertThat(Manifest.parse(rendered).objects()).isNotEmpty().allSatisfy(object -> {
+            assertThat(at(object, "metadata", "labels").asMap()).containsAllEntriesOf(standard.asMap());
+            assertThat(String.valueOf(object.get("spec"))).doesNotContain(standard.keySet());
+        });
+        assertThat(MANIFEST).content().contains("app.kubernetes.io/version").doesNotContain("managed-by", "helm.sh/");
+    }
+
+    @Test
+    void labelsInTheValuesReplaceTheStandardOnes() throws Exception {
+        String rendered = Chart.template("""
+                serviceLabels: &own {app.kubernetes.io/version: own}
+                serviceAccountLabels: *own
+                serviceAccount: {create: true}
+                route: {main: {enabled: true, parentRefs: [{name: edge}], labels: *own}}
+                serviceMonitor: {enabled: true, additionalLabels: *own}
+                prometheusRule: {enabled: true}
+                grafanaDashboard: {enabled: true, labels: *own}
+                """).output();
+
+        assertThat(rendered.split("\n---\n"))
+                .allSatisfy(object -> assertThat(object).containsOnlyOnce("app.kubernetes.io/version:"))
+                .filteredOn(object -> object.contains("app.kubernetes.io/version: own"))
+                .hasSize(7);
+    }
+
     /** Values that name a registry or a repository give the same names as with earlier charts. */
     @ParameterizedTest
     @CsvSource(

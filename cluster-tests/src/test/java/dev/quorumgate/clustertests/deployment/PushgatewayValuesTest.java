@@ -15,6 +15,7 @@ import dev.quorumgate.clustertests.harness.shipped.Manifest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
@@ -66,13 +67,42 @@ class PushgatewayValuesTest {
                 balancer: {resources: {requests: {memory: 1Gi}}}
                 """);
 
-        assertIs(at(node(limits), "resources", "requests"), "{cpu: 0.2, memory: 256Mi}");
+        assertIs(at(node(limits), "resources", "requests"), "{cpu: 0.2, memory: 0.25Gi}");
         assertIs(at(balancer(limits), "resources", "requests"), "{cpu: 20m, memory: 60M}");
         assertIs(
                 at(node(requests), "resources"), "{requests: {cpu: 250m, memory: 4Gi}, limits: {cpu: 1, memory: 4Gi}}");
         assertIs(at(balancer(requests), "resources", "limits"), "{memory: 1Gi}");
         assertThat(refusal("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"))
                 .contains("resources.requests.cpu (2) exceeds resources.limits.cpu (500m)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{} | 512Mi",
+                "{limits: {memory: 256Mi}} | 256Mi",
+                "{limits: {memory: 512M}} | 512M",
+                "{limits: {memory: 2Gi}} | 512Mi",
+                "{requests: {memory: 256Mi}} | 256Mi",
+            })
+    void theMemoryRequestCoversANodeButNeverExceedsTheLimit(String resources, String request) throws Exception {
+        assertIs(
+                at(node(render("resources: " + resources)), "resources", "requests")
+                        .get("memory"),
+                request);
+    }
+
+    @Test
+    void warnsOfAShortenedServiceName() throws Exception {
+        String longest = "a".repeat(50);
+        String tooLong = "fullnameOverride: " + longest + "b";
+
+        assertThat(render(tooLong).of("Service")).extracting(Manifest::name).contains(longest);
+        assertThat(Chart.notes(tooLong)).contains("WARNING: fullnameOverride", "The Service is named " + longest + ".");
+        assertThat(Chart.notes("fullnameOverride: " + longest))
+                .contains("http://" + longest)
+                .doesNotContain("fullnameOverride");
     }
 
     @Test

@@ -28,6 +28,13 @@ public final class Chart {
         return helm(List.of("template", "quorumgate"), List.of("--values=-"), values);
     }
 
+    /** Returns the notes that Helm prints after an installation with the text of a values file. */
+    public static String notes(String values) throws IOException, InterruptedException {
+        return helm(List.of("install", "quorumgate"), List.of("--dry-run=client", "--values=-"), values)
+                .output()
+                .replaceFirst("(?s).*\nNOTES:\n", "");
+    }
+
     private static Shell.Result helm(List<String> verb, List<String> options, String input)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
