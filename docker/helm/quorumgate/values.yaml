@@ -1,14 +1,16 @@
-# Values that also exist in the chart prometheus-pushgateway have the same meaning. The guide, docs/kubernetes.md, lists the
-# exceptions. Each node serves it at /docs?page=docs/kubernetes.md.
+# Values that also exist in the prometheus-pushgateway chart have the same meaning. The guide, docs/kubernetes.md, lists the
+# exceptions. The web UI serves the guide at /docs?page=docs/kubernetes.md.
 
-# Number of nodes: 1, 3 or 5.
+# Number of Quorumgate pods: 1, 3 or 5.
 replicaCount: 3
-# Has no effect. The nodes find out by themselves whether their cluster exists.
+# Has no effect. The pods detect whether their cluster already exists.
 founded: false
-# Pods that stay up without their node from their next start on, such as [quorumgate-0]. See "The majority is lost" in docs/kubernetes.md.
+# Pods to run in maintenance mode, such as [quorumgate-0]. After their next restart, they stay up without running the server. See
+# "Loss of quorum" in docs/kubernetes.md.
 maintenance: []
 
-# The pods of a release "a" are a-quorumgate-0 and so on, unless you set one of these names.
+# By default, the Service is named RELEASE-quorumgate, and the pods RELEASE-quorumgate-0 and so on. The Service name is truncated
+# to 50 characters, even if fullnameOverride sets it.
 nameOverride: ""
 fullnameOverride: ""
 namespaceOverride: ""
@@ -18,8 +20,8 @@ global:
   imageRegistry: ""
   imagePullSecrets: []
 
-# With these defaults, the chart of a release uses the published image of that release. The chart in a checkout uses
-# quorumgate:VERSION, which you must build and load onto the machines, or push to your registry.
+# By default, a published chart uses the published image of the same version. The chart in a source checkout uses
+# quorumgate:VERSION, which you must build and then load onto the Kubernetes nodes or push to your registry.
 image:
   registry: ""
   repository: quorumgate
@@ -28,12 +30,12 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# HAProxy receives the requests of clients and Prometheus. If a node fails during a request, HAProxy sends the request to another
-# one.
+# HAProxy receives all requests from clients and Prometheus. If a Quorumgate pod fails during a request, HAProxy retries the
+# request on another pod.
 balancer:
-  # DaemonSet: one HAProxy on each machine, for its clients. Deployment: replicaCount of them, for a Kubernetes with hundreds of
-  # machines, which would make too many health checks. If a machine with one of two is lost, half of the new connections fail
-  # until Kubernetes detects the loss after 40 seconds.
+  # DaemonSet runs one HAProxy pod on each Kubernetes node. Deployment runs balancer.replicaCount pods, which reduces health check
+  # traffic if you have hundreds of Kubernetes nodes. With two replicas, losing the Kubernetes node of either one makes half of
+  # all new connections fail for about 40 seconds.
   kind: DaemonSet
   replicaCount: 2
   image:
@@ -42,16 +44,16 @@ balancer:
     repository: haproxy
     tag: "3.2"
     pullPolicy: IfNotPresent
-  # A secret with tls.crt and tls.key, for TLS with clients. HAProxy follows its changes.
+  # A Secret with tls.crt and tls.key, for client TLS. HAProxy reloads the certificate when the Secret changes.
   tls:
     secretName: ""
-  # Like the same values for the nodes below.
+  # The following values work like the top-level values of the same name, but apply to the HAProxy pods.
   resources:
     requests: {cpu: 50m, memory: 64Mi}
     limits: {memory: 512Mi}
   # Replaces the default, which runs HAProxy as user 99. For OpenShift, see examples/openshift.yaml.
   securityContext: {}
-  # Gives HAProxy room on a full machine. The default is the class of the nodes.
+  # A high priority lets HAProxy be scheduled on a full Kubernetes node. Defaults to the top-level priorityClassName.
   priorityClassName: ""
   podLabels: {}
   podAnnotations: {}
@@ -59,7 +61,7 @@ balancer:
   tolerations: []
   affinity: {}
 
-# The service for clients, which leads to HAProxy. Its port also accepts OTLP, over HTTP and gRPC.
+# The Service for clients, which routes to HAProxy. Its port also accepts OTLP over HTTP and gRPC.
 service:
   type: ClusterIP
   port: 9091
@@ -67,7 +69,7 @@ service:
   # nodePort: 32100
   appProtocol: ""
   clusterIP: ""
-  # See "When a machine is lost" in docs/kubernetes.md before you set this to Local.
+  # See "Kubernetes node failure" in docs/kubernetes.md before you set this to Local.
   internalTrafficPolicy: Cluster
   ipDualStack:
     enabled: false
@@ -78,31 +80,33 @@ service:
 serviceAnnotations: {}
 serviceLabels: {}
 
-# Flags of `quorumgate serve`, and environment variables, for each node. The flags include those of the Pushgateway. The port
-# stays 9091, and the chart sets --otlp.grpc-listen-address to :9193, which leaves 4317 free for a collector in the same pod.
+# Flags and environment variables for `quorumgate serve`, which also accepts the Pushgateway's flags. The HTTP port must stay
+# 9091. The chart sets --otlp.grpc-listen-address to :9193, which leaves 4317 free for a collector sidecar.
 extraArgs: []
 extraVars: []
 
-# Users of the HTTP port: basicAuthUsers: {NAME: PASSWORD}, or existingSecret: {name: NAME} with a file web-config.yaml.
+# Basic auth. Set basicAuthUsers: {NAME: PASSWORD}, or existingSecret: {name: NAME} for a Secret with the key web-config.yaml.
 webConfiguration: {}
 
-# Addresses or CIDR ranges from which the nodes accept X-Forwarded-For. See "Addresses of clients" in docs/kubernetes.md.
+# Addresses or CIDR ranges whose X-Forwarded-For header is trusted. See "Client IP addresses" in docs/kubernetes.md.
 trustedProxies: []
 
-# Certificates for connections between nodes and for operators: a secret with tls.crt, tls.key and ca.crt.
+# Mutual TLS between members and for the CLI: a Secret with tls.crt, tls.key and ca.crt.
 clusterTls:
   secretName: ""
 
-# The size of the heap follows the memory limit, and the chart refuses a limit below 256Mi. The request is enough for 10,000 groups;
-# raise it as they grow. A default request is lowered to your limit, and a default limit is raised to your request. If extraVars
-# sets the size of the heap, or takes Java options from elsewhere, the default limit becomes 2Gi; write 1Gi to keep it.
-# "helm upgrade --reuse-values" keeps the defaults of the installed chart, so with it, set both the request and the limit.
+# The heap size is derived from the memory limit, which must be at least 256Mi. The default request is enough for 10,000 groups;
+# raise it if you have more. If you set only a limit, the default request is lowered to fit. If you set only a request, the
+# default limit is raised to fit.
+# If extraVars sets the heap size, or reads Java options with valueFrom, the default limit becomes 2Gi. To prevent that, set the
+# limit to 1Gi.
+# "helm upgrade --reuse-values" keeps the installed chart's defaults, so set both the request and the limit when you use it.
 resources:
   requests: {cpu: 250m, memory: 512Mi}
   limits: {memory: 1024Mi}
 
-# burst answers the first pushes after a start soonest. throughput takes more pushes under a lasting load. By default, a node
-# has burst, small below a memory limit of 500Mi, and throughput from 4Gi.
+# JVM profile. "burst" has the lowest latency right after startup, and "throughput" handles more pushes under sustained load. The
+# default depends on the memory limit: "small" below 500Mi, "throughput" from 4Gi, and "burst" in between.
 profile: ""
 
 persistentVolume:
@@ -113,39 +117,40 @@ persistentVolume:
   annotations: {}
   mountPath: /data
   subPath: ""
-  # These two are for the data of a Pushgateway; see "Take over the data" in docs/kubernetes.md.
-  # A claim with its --persistence.file. The nodes only read that, and keep their data on their own volumes.
+  # The next two values are for migrating from a Pushgateway; see "Migrate the data" in docs/kubernetes.md.
+  # The PVC that holds the Pushgateway's --persistence.file. The pods mount it read-only, and store their data on their own PVCs.
   existingClaim: ""
-  # The claims of the nodes are named CLAIMTEMPLATENAME-NAME-0 and so on; the default is "data". It cannot be changed later.
+  # Name prefix of the pods' PVCs, as in data-quorumgate-0. Defaults to "data", and cannot be changed later.
   claimTemplateName: ""
 persistentVolumeLabels: {}
 
 # See "Backups" in docs/kubernetes.md.
 backup:
-  # A claim with the mode ReadWriteMany. With it, each node writes a backup there at each interval, and keeps so many.
+  # A ReadWriteMany PVC. If set, each pod writes a backup to it every `interval`, and retains the latest `keep` backups.
   existingClaim: ""
   interval: 6h
   keep: 28
-  # A file on that claim, or an absolute path. A new cluster begins with its data, also at a first installation. It has no effect
-  # while any node has data.
+  # A backup to bootstrap a new cluster from, including at the first installation: a file name on the backup PVC, or an absolute
+  # path. Ignored if any pod already has data.
   restoreFrom: ""
 
-# How long a stopping node may wait until the others are a majority without it. See "Updates" in docs/kubernetes.md.
+# How long a terminating pod may wait until the others have quorum without it. See "Upgrades and restarts" in docs/kubernetes.md.
 terminationGracePeriodSeconds: 86400
 
 strategy:
   # RollingUpdate or OnDelete.
   type: RollingUpdate
-# The chart refuses a budget that does not keep a majority.
+# The chart rejects a budget that allows a loss of quorum.
 podDisruptionBudget:
   maxUnavailable: 1
 
-# spread: evenly over the machines whose taints the nodes tolerate, so it also works on one or two. hard: never two nodes on one
-# machine, also while a machine is drained. soft: apart if possible. "": no rule.
-# With topologySpreadConstraints, spread means hard. With affinity, the rule is soft, and a podAntiAffinity in affinity replaces it.
+# "spread" distributes the pods evenly over the Kubernetes nodes whose taints they tolerate, even if there are only one or two.
+# "hard" never puts two pods on one Kubernetes node, even during a drain. "soft" separates them if possible. "" sets no rule.
+# If you set topologySpreadConstraints, "spread" acts as "hard". If you set affinity, "spread" and "hard" act as "soft".
+# affinity.podAntiAffinity replaces the chart's rule.
 podAntiAffinity: spread
 podAntiAffinityTopologyKey: kubernetes.io/hostname
-# In these two, select the nodes by the label app.kubernetes.io/name, whose value is the name of the service.
+# In the next two values, select the Quorumgate pods by the label app.kubernetes.io/name, whose value is the Service name.
 affinity: {}
 topologySpreadConstraints: []
 nodeSelector: {}
@@ -175,8 +180,8 @@ containerSecurityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 
-# The chart adds the route prefix to the paths of both probes. The liveness probe always checks /-/healthy?scope=process, so that
-# nodes without a leader are not restarted.
+# The chart adds the route prefix to both probe paths. The liveness probe always checks /-/healthy?scope=process, so that pods are
+# not restarted when the cluster has no leader.
 liveness:
   enabled: true
   probe:
@@ -184,7 +189,7 @@ liveness:
     periodSeconds: 10
     timeoutSeconds: 5
     failureThreshold: 6
-    # How long a node that has failed the probe may take to stop.
+    # How long a pod that has failed the probe may take to stop.
     terminationGracePeriodSeconds: 30
 readiness:
   enabled: true
@@ -194,23 +199,23 @@ readiness:
     timeoutSeconds: 3
     failureThreshold: 3
 
-# These containers run in the pod of each node. For them, the volume storage-volume is the node's own one.
+# Additional containers and volumes for each Quorumgate pod. To mount the pod's data volume, use the name storage-volume.
 extraInitContainers: []
 extraContainers: []
 extraVolumes: []
 extraVolumeMounts: []
 # Objects or strings, which are evaluated as templates. These named templates of the Pushgateway's chart work, with the prefix
 # "prometheus-pushgateway.":
-#   fullname                                     the name of the service
-#   name, chart, namespace, serviceAccountName   those of this chart and release
+#   fullname                                     the Service name
+#   name, chart, namespace, serviceAccountName   the corresponding values for this chart and release
 #   selectorLabels                               the labels of the HAProxy pods, to which clients connect
 #   defaultLabels                                the labels of the release, and podLabels
 extraManifests: []
-# Only postStart. The chart needs preStop.
+# Only postStart is allowed, because the chart uses preStop.
 lifecycle: {}
 
-# Pods that may push and scrape: allowAll, or customSelectors with a list of podSelector and namespaceSelector. Only nodes can
-# reach the ports between the nodes. null creates no policy.
+# Pods that may push and scrape: allowAll, or customSelectors with a list of podSelector and namespaceSelector entries. Only
+# Quorumgate pods can reach the Raft and admin ports. Set networkPolicy to null to create no policy.
 networkPolicy:
   allowAll: true
 
@@ -228,27 +233,30 @@ ingress:
 # have labels, annotations, name, matches, filters, timeouts, sessionPersistence, additionalRules and httpsRedirect.
 route: {}
 
-# Accept values with which Prometheus scrapes the pushed metrics from each pod, such as the annotation prometheus.io/scrape.
-# Prometheus then stores each pushed series once for each pod.
+# Allows values that make Prometheus scrape the pushed metrics from every pod, such as the annotation prometheus.io/scrape.
+# Prometheus then stores a copy of each pushed series per pod.
 allowDuplicateScrapes: false
 
-# For the Prometheus Operator: creates one job "pushed" and one for the nodes, which the alerts need.
+# Creates two ServiceMonitors for the Prometheus Operator: one for the pushed metrics (job "pushed"), and one for Quorumgate's own
+# metrics, which the alerts need.
 serviceMonitor:
   enabled: false
   namespace: ""
-  # The label "job" of the nodes' metrics; by default quorumgate/NAMESPACE/NAME. It must begin with "quorumgate", and differ between releases,
-  # so that a healthy release hides no alert of another one.
+  # The "job" label of Quorumgate's own metrics; defaults to quorumgate/NAMESPACE/NAME. It must start with "quorumgate". It must
+  # also be unique per release, or a healthy release could mask another release's alerts.
   nodesJob: ""
-  # With this default, the chart takes the path from the flags.
+  # If left at /metrics, the path is derived from the flags.
   telemetryPath: /metrics
   interval: ""
   scrapeTimeout: ""
-  # Which of webConfiguration.basicAuthUsers scrapes; by default the first in the alphabet. With access rules, it needs "scrape".
+  # The user in webConfiguration.basicAuthUsers that Prometheus scrapes as; defaults to the first in alphabetical order. With
+  # access rules, this user needs the "scrape" permission.
   basicAuthUser: ""
-  # Or the secret with a user and a password, which webConfiguration.existingSecret needs. null scrapes without a password.
+  # Secret references for the username and password, needed with webConfiguration.existingSecret. null scrapes without
+  # authentication.
   basicAuth: {}
   bearerTokenFile: ""
-  # With balancer.tls, these two apply only to the job "pushed".
+  # With balancer.tls, scheme and tlsConfig apply only to the job "pushed".
   scheme: ""
   tlsConfig: {}
   additionalLabels: {}
@@ -257,7 +265,7 @@ serviceMonitor:
   # Only for the job "pushed".
   relabelings: []
 
-# The alerts, for the Prometheus Operator. The namespace and the labels are by default those of serviceMonitor.
+# Alerting rules for the Prometheus Operator. The namespace and labels default to the serviceMonitor settings.
 prometheusRule:
   enabled: false
   namespace: ""

@@ -22,7 +22,7 @@ persistence: write persistentVolume
 extraEnv: write extraVars
 env: write extraVars
 podSecurityContext: write securityContext
-rbac: remove it, because the nodes do not use the API of Kubernetes
+rbac: remove it, because Quorumgate does not use the Kubernetes API
 service.annotations: write serviceAnnotations
 service.labels: write serviceLabels
 service.servicePort: write service.port
@@ -47,9 +47,9 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- define "quorumgate.check.image" }}
 {{- $image := .Values.image }}
 {{- if and (contains "pushgateway" (base $image.repository)) (not (contains "quorumgate" (base $image.repository))) }}
-  image.repository is that of the Pushgateway; build the image of Quorumgate (docker build -t quorumgate -f docker/Dockerfile .) and name that one
+  image.repository names a Pushgateway image; build the Quorumgate image (docker build -t quorumgate -f docker/Dockerfile .) and use it instead
 {{- else if regexMatch `^quorumgate:v1\.[0-9]+\.[0-9]+$` (include "quorumgate.image" (list . $image)) }}
-  image.tag {{ $image.tag }} is a version of the Pushgateway; set image.registry and image.tag to those of your image of Quorumgate
+  image.tag {{ $image.tag }} is a Pushgateway version; set image.registry and image.tag to your Quorumgate image
 {{- end }}
 {{- end }}
 
@@ -59,7 +59,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- if not (kindIs "invalid" $limit) }}
   {{- $bytes := include "quorumgate.number" (list "resources.limits.memory" $limit) | float64 }}
   {{- if lt $bytes (include "quorumgate.number" (list "" $floor) | float64) }}
-    resources.limits.memory is {{ toJson $limit | trimAll `"` }}, and a node needs at least {{ $floor }}; raise it, or remove it to get the default
+    resources.limits.memory is {{ toJson $limit | trimAll `"` }}, but Quorumgate needs at least {{ $floor }}; raise it, or remove it to get the default
   {{- end }}
 {{- end }}
 {{- end }}
@@ -83,32 +83,32 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
   extraArgs: --web.listen-address cannot be changed; remove it, and set service.port to the port for clients
 {{- end }}
 {{- if include "quorumgate.flag" (list . "otlp.grpc-listen-address") }}
-  the chart sets --otlp.grpc-listen-address; remove it from extraArgs or extraVars. Clients use service.port for gRPC as for HTTP
+  the chart sets --otlp.grpc-listen-address; remove it from extraArgs or extraVars. Clients use service.port for both gRPC and HTTP
 {{- end }}
 {{- if not (regexMatch "^[A-Za-z0-9._~/-]*$" (include "quorumgate.routePrefix" .)) }}
-  extraArgs: HAProxy needs the route prefix for its checks; write --web.route-prefix with letters, digits and ._~/- only
+  extraArgs: HAProxy needs the route prefix for its health checks; write --web.route-prefix with letters, digits and ._~/- only
 {{- end }}
 {{- end }}
 
 {{- define "quorumgate.check.volumes" }}
 {{- $volume := .Values.persistentVolume }}
 {{- if not $volume.enabled }}
-  persistentVolume.enabled must be true, because a node that has lost its data cannot rejoin the cluster by itself
+  persistentVolume.enabled must be true, because a member that has lost its data cannot rejoin the cluster by itself
 {{- end }}
 {{- if $volume.emptyDir }}
-  persistentVolume.emptyDir has no use here, because each node needs a persistent volume; remove it
+  persistentVolume.emptyDir is not supported, because each pod needs a persistent volume; remove it
 {{- end }}
 {{- $taken := list (include "quorumgate.dataVolume" .) }}
 {{- if include "quorumgate.webSecret" . }}{{ $taken = append $taken "web" }}{{ end }}
 {{- if .Values.clusterTls.secretName }}{{ $taken = append $taken "cluster-tls" }}{{ end }}
 {{- range .Values.extraVolumes }}
   {{- if has .name $taken }}
-    extraVolumes: the chart has a volume named {{ .name }}; give yours another name, also in its mounts
+    extraVolumes: the chart has a volume named {{ .name }}; rename your volume and its mounts
   {{- end }}
 {{- end }}
 {{- range .Values.extraVolumeMounts }}
   {{- if eq (clean .mountPath) (clean $volume.mountPath) }}
-    extraVolumeMounts: the node's own volume is at {{ .mountPath }}; set persistentVolume.mountPath to another folder
+    extraVolumeMounts: the data volume is already mounted at {{ .mountPath }}; set persistentVolume.mountPath to another directory
   {{- end }}
 {{- end }}
 {{- end }}
@@ -117,12 +117,12 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- $volume := .Values.persistentVolume }}
 {{- $takeover := include "quorumgate.takeover" . | fromJson }}
 {{- if and $volume.existingClaim (not $takeover.mount) }}
-  persistentVolume.existingClaim is only read for the Pushgateway's file, because each node has its own volume; remove it, or add --persistence.file={{ clean $volume.mountPath }}/FILE to extraArgs
+  persistentVolume.existingClaim is only used to read the Pushgateway's persistence file, because each pod has its own PVC; remove it, or add --persistence.file={{ clean $volume.mountPath }}/FILE to extraArgs
 {{- end }}
 {{- if and $takeover.claim (gt (int .Values.replicaCount) 1) }}
   {{- $modes := ((lookup "v1" "PersistentVolumeClaim" (include "quorumgate.namespace" .) $takeover.claim).spec).accessModes | default $volume.accessModes }}
   {{- if not (or (has "ReadWriteMany" $modes) (has "ReadOnlyMany" $modes)) }}
-    only one machine can mount the claim {{ $takeover.claim }} with the Pushgateway's file. Set replicaCount to 1, and add nodes after it has read the file. Or remove {{ ternary "persistentVolume.existingClaim" "that volume from extraVolumes" (hasKey $takeover "mount") }} and --persistence.file, and run 'quorumgate import http://PUSHGATEWAY:9091' while the Pushgateway is running
+    only one Kubernetes node can mount the PVC {{ $takeover.claim }} with the Pushgateway's persistence file. Set replicaCount to 1, and scale up after the pod has read the file. Or remove {{ ternary "persistentVolume.existingClaim" "that volume from extraVolumes" (hasKey $takeover "mount") }} and --persistence.file, and run 'quorumgate import http://PUSHGATEWAY:9091' while the Pushgateway is running
   {{- end }}
 {{- end }}
 {{- end }}
@@ -134,49 +134,49 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
   backup.restoreFrom names a file on backup.existingClaim; set that too, or write an absolute path
 {{- end }}
 {{- if contains "://" ($backup.restoreFrom | default "") }}
-  backup.restoreFrom is a file and no URL; "Backups" in docs/kubernetes.md shows how to download one
+  backup.restoreFrom must be a file path, not a URL; "Backups" in docs/kubernetes.md shows how to download a backup
 {{- else if isAbs ($backup.restoreFrom | default "") }}
   {{- $isMounted := and $backup.existingClaim (hasPrefix "/backups/" $backup.restoreFrom) }}
   {{- range append (.Values.extraVolumeMounts | default list) .Values.persistentVolume }}
     {{- $isMounted = or $isMounted (hasPrefix (clean .mountPath) $backup.restoreFrom) }}
   {{- end }}
   {{- if not $isMounted }}
-    backup.restoreFrom is on no volume of the nodes; add its folder to extraVolumeMounts
+    backup.restoreFrom is not on a mounted volume; add its directory to extraVolumeMounts
   {{- end }}
 {{- end }}
 {{- if and (not $backup.existingClaim) (or (ne "6h" ($backup.interval | default "6h")) (ne 28 (int ($backup.keep | default 28)))) }}
-  backup.interval and backup.keep need backup.existingClaim; without it the nodes take no backups
+  backup.interval and backup.keep need backup.existingClaim; without it, no backups are taken
 {{- end }}
 {{- if and $backup.existingClaim (gt (int .Values.replicaCount) 1) }}
   {{- with ((lookup "v1" "PersistentVolumeClaim" (include "quorumgate.namespace" .) $backup.existingClaim).spec).accessModes }}
     {{- if not (has "ReadWriteMany" .) }}
-      backup.existingClaim needs the mode ReadWriteMany, because all nodes mount it; "Backups" in docs/kubernetes.md has another way
+      backup.existingClaim needs the access mode ReadWriteMany, because all pods mount it; "Backups" in docs/kubernetes.md describes an alternative
     {{- end }}
   {{- end }}
 {{- end }}
 {{- range compact (.Values.maintenance | default list) }}
   {{- if not (regexMatch (printf "^%s-[0-%d]$" (regexQuoteMeta $name) (sub (int $.Values.replicaCount) 1)) .) }}
-    maintenance: '{{ . }}' is no pod of this release; write a name such as {{ $name }}-0
+    maintenance: '{{ . }}' is not a pod of this release; write a name such as {{ $name }}-0
   {{- end }}
 {{- end }}
 {{- end }}
 
 {{- define "quorumgate.check.updates" }}
 {{- if eq (toString (.Values.strategy).type) "Recreate" }}
-  strategy.type Recreate would stop all nodes at once; use RollingUpdate or OnDelete
+  strategy.type Recreate would stop all pods at once; use RollingUpdate or OnDelete
 {{- end }}
 {{- if (.Values.lifecycle).preStop }}
-  lifecycle cannot be changed for preStop, in which a node waits until the others are a majority without it; remove lifecycle.preStop
+  lifecycle cannot be changed for preStop, which makes a pod wait until the others have quorum without it; remove lifecycle.preStop
 {{- end }}
 {{- $nodes := int .Values.replicaCount }}
 {{- $majority := add1 (div $nodes 2) }}
 {{- with .Values.podDisruptionBudget }}
   {{- if .minAvailable }}
     {{- if lt (include "quorumgate.pods" (list .minAvailable $nodes) | int) $majority }}
-      podDisruptionBudget.minAvailable must be {{ $majority }} or more, the majority of {{ $nodes }} nodes
+      podDisruptionBudget.minAvailable must be {{ $majority }} or more, to keep quorum with {{ $nodes }} replicas
     {{- end }}
   {{- else if gt (include "quorumgate.pods" (list .maxUnavailable $nodes) | int) (max 1 (sub $nodes $majority)) }}
-    podDisruptionBudget.maxUnavailable must be {{ max 1 (sub $nodes $majority) }} or less, so that a majority of {{ $nodes }} nodes remains
+    podDisruptionBudget.maxUnavailable must be {{ max 1 (sub $nodes $majority) }} or less, to keep quorum with {{ $nodes }} replicas
   {{- end }}
 {{- end }}
 {{- end }}
@@ -201,7 +201,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- range $key, $selectors := dict "affinity.podAntiAffinity" (.Values.affinity).podAntiAffinity "topologySpreadConstraints" .Values.topologySpreadConstraints }}
   {{- range regexFindAll `"[^"]*pushgateway[^"]*"` (toJson $selectors) -1 | uniq }}
     {{- if not (has (trimAll `"` .) (values $labels)) }}
-      {{ $key }} selects pods by {{ . }}, so it would not spread the nodes; select them by "app.kubernetes.io/name: {{ $name }}"
+      {{ $key }} selects pods by {{ . }}, so it would not spread the Quorumgate pods; select them by "app.kubernetes.io/name: {{ $name }}"
     {{- end }}
   {{- end }}
 {{- end }}
@@ -209,16 +209,16 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 
 {{- define "quorumgate.check.network" }}
 {{- if not (has (.Values.service.targetPort | default 9091 | toString) (list "9091" "http" "metrics")) }}
-  service.targetPort cannot be changed, because the service leads to HAProxy and not to a sidecar; remove it. For passwords use webConfiguration, and for TLS balancer.tls. Another proxy must run in front of the service
+  service.targetPort cannot be changed, because the Service routes to HAProxy, not to a sidecar; remove it. Use webConfiguration for basic auth and balancer.tls for TLS. Any other proxy must run in front of the Service
 {{- end }}
 {{- range $key := list "liveness" "readiness" }}
   {{- if eq "HTTPS" ((((get $.Values $key).probe).httpGet).scheme | toString) }}
-    {{ $key }}.probe.httpGet.scheme must be HTTP, because HAProxy connects to the nodes without TLS; remove tls_server_config from the web configuration, and set balancer.tls.secretName
+    {{ $key }}.probe.httpGet.scheme must be HTTP, because HAProxy connects to the pods without TLS; remove tls_server_config from the web configuration, and set balancer.tls.secretName
   {{- end }}
 {{- end }}
 {{- with .Values.networkPolicy }}
   {{- if not (or .allowAll .customSelectors) }}
-    networkPolicy needs allowAll or customSelectors; for no policy: networkPolicy: null
+    networkPolicy needs allowAll or customSelectors; to create no policy, set networkPolicy to null
   {{- end }}
 {{- end }}
 {{- end }}
@@ -228,10 +228,10 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- $monitor := .Values.serviceMonitor }}
 {{- $pod := .Values.podAnnotations | default dict }}
 {{- $service := .Values.serviceAnnotations | default dict }}
-{{- $remedy := `remove it, and set serviceMonitor.enabled or the scrape jobs of docs/kubernetes.md. "allowDuplicateScrapes: true" turns this check off` }}
+{{- $remedy := `remove it, and set serviceMonitor.enabled or use the scrape jobs in docs/kubernetes.md. "allowDuplicateScrapes: true" turns this check off` }}
 {{- if not .Values.allowDuplicateScrapes }}
   {{- if and (gt (int .Values.replicaCount) 1) (eq "true" (get $pod "prometheus.io/scrape" | toString)) (eq "9091" (get $pod "prometheus.io/port" | default 9091 | toString)) }}
-    podAnnotations: with prometheus.io/scrape, Prometheus stores each pushed series once for each node; {{ $remedy }}
+    podAnnotations: with prometheus.io/scrape, Prometheus stores each pushed series once for each pod; {{ $remedy }}
   {{- end }}
   {{- if eq "true" (get $service "prometheus.io/scrape" | toString) }}
     serviceAnnotations: with prometheus.io/scrape, Prometheus stores each pushed series once for each HAProxy; {{ $remedy }}
@@ -265,7 +265,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- if not $set }}
   {{- include "quorumgate.check.firstInstallation" . }}
 {{- else if ne $set.spec.serviceName (print $name "-nodes") }}
-  the StatefulSet {{ $name }} belongs to another chart, and Kubernetes cannot convert it; uninstall that release first, which keeps the claims of a StatefulSet
+  the StatefulSet {{ $name }} belongs to another chart, and Kubernetes cannot convert it; uninstall that release first (its PVCs are kept)
 {{- else }}
   {{- /* A node that was removed from its cluster stops, so a ready one is a member. */}}
   {{- range untilStep (int .Values.replicaCount) (int $set.spec.replicas) 1 }}
@@ -275,7 +275,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
   {{- end }}
   {{- $size := (first $set.spec.volumeClaimTemplates).spec.resources.requests.storage }}
   {{- if ne (include "quorumgate.number" (list "" $size) | float64) (include "quorumgate.number" (list "persistentVolume.size" .Values.persistentVolume.size) | float64) }}
-    persistentVolume.size was {{ $size }}, and Kubernetes cannot change it in a StatefulSet; see "Grow the disks" in docs/kubernetes.md
+    persistentVolume.size was {{ $size }}, and Kubernetes cannot change it in a StatefulSet; see "Expand the volumes" in docs/kubernetes.md
   {{- end }}
 {{- end }}
 {{- end }}
@@ -297,12 +297,12 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
     {{- else if hasPrefix "prometheus-pushgateway" (get $labels "helm.sh/chart" | default (get $labels "chart")) }}
       {{- $old = append $old .metadata.name }}
       {{- if and (eq (get $annotations "meta.helm.sh/release-name") $.Release.Name) (ne (get $annotations "helm.sh/resource-policy") "keep") }}
-        Helm would delete the claim {{ .metadata.name }} with the Pushgateway's file; first run: kubectl annotate -n {{ $namespace }} pvc {{ .metadata.name }} helm.sh/resource-policy=keep
+        Helm would delete the PVC {{ .metadata.name }} with the Pushgateway's persistence file; first run: kubectl annotate -n {{ $namespace }} pvc {{ .metadata.name }} helm.sh/resource-policy=keep
       {{- end }}
     {{- end }}
   {{- end }}
   {{- if and $old (not $isTaken) }}
-    the nodes would start without the Pushgateway's data; set persistentVolume.existingClaim to its claim ({{ join " or " $old }}), or remove --persistence.file from extraArgs; see "Take over the data" in docs/kubernetes.md
+    the cluster would start without the Pushgateway's data; set persistentVolume.existingClaim to its PVC ({{ join " or " $old }}), or remove --persistence.file from extraArgs; see "Migrate the data" in docs/kubernetes.md
   {{- end }}
 {{- end }}
 {{- /* The Pushgateway's chart creates the account by default. Each namespace has the account "default", unless Helm sees no objects. */}}

@@ -19,7 +19,7 @@ balancer.resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 512Mi}
 {{- end -}}
 {{- $unit := trimPrefix $digits $text -}}
 {{- if not (and $digits (hasKey $units $unit)) -}}
-  {{- fail (printf "%s: '%s' is not a quantity of Kubernetes; write it like 1Gi, 512Mi or 250m" (index . 0) $text) -}}
+  {{- fail (printf "%s: '%s' is not a quantity that Kubernetes accepts; use a value such as 1Gi, 512Mi or 250m" (index . 0) $text) -}}
 {{- end -}}
 {{- mulf $digits (get $units $unit) -}}
 {{- end -}}

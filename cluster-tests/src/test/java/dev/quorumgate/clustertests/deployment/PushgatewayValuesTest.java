@@ -29,7 +29,7 @@ class PushgatewayValuesTest {
     @ValueSource(strings = {"64Mi", "0.125Gi", "200M", "2e8", "134217728", "512m"})
     void refusesAMemoryLimitThatIsTooLow(String limit) throws Exception {
         assertThat(refusal("resources: {limits: {memory: " + limit + "}}"))
-                .containsPattern("resources.limits.memory is .*, and a node needs at least \\d+Mi; raise it");
+                .containsPattern("resources.limits.memory is .*, but Quorumgate needs at least \\d+Mi; raise it");
     }
 
     @Test
@@ -142,7 +142,7 @@ class PushgatewayValuesTest {
         assertThat(message)
                 .contains(
                         "the values have 19 problems",
-                        "image.repository is that of the Pushgateway",
+                        "image.repository names a Pushgateway image",
                         "{match: '{}', expire_after: 120s, keep_push_time: 0s}",
                         "set service.port",
                         "write --log.level=debug",
@@ -154,7 +154,7 @@ class PushgatewayValuesTest {
                         "write serviceAnnotations",
                         "set balancer.tls.secretName",
                         "set fullnameOverride",
-                        "once for each node",
+                        "once for each pod",
                         "serviceAnnotations: with prometheus.io/scrape",
                         "the chart has a volume named data",
                         "select them by \"app.kubernetes.io/name: quorumgate\"",
@@ -313,7 +313,8 @@ class PushgatewayValuesTest {
                     "{name: pushgateway-claim, persistentVolumeClaim: {claimName: old, readOnly: true}}");
         }
         assertThat(refusal(values.formatted("ReadWriteOnce", 3)))
-                .contains("only one machine can mount the claim old", "Set replicaCount to 1", "quorumgate import");
+                .contains(
+                        "only one Kubernetes node can mount the PVC old", "Set replicaCount to 1", "quorumgate import");
     }
 
     @Test

@@ -28,7 +28,7 @@ class BadDayTest {
 
         cluster.run("kubectl exec quorumgate-0 -- quorumgate verify");
         loseVolumes(cluster, "{1,2}");
-        cluster.follow("The majority is lost");
+        cluster.follow("Loss of quorum");
         jobs.assertAllAreStored();
 
         cluster.run("""

@@ -33,25 +33,25 @@ class ChangesTest {
         cluster.awaitRollout();
         Jobs jobs = new Jobs(cluster);
 
-        jobs.pushDuring(() -> cluster.follow("Updates"));
+        jobs.pushDuring(() -> cluster.follow("Upgrades and restarts"));
         jobs.pushDuring(() -> {
             cluster.run("kubectl delete pod quorumgate-0 quorumgate-1");
             cluster.awaitRollout();
         });
-        jobs.pushDuring(() -> cluster.follow("Grow the disks"));
-        jobs.pushDuring(() -> cluster.follow("More nodes"));
+        jobs.pushDuring(() -> cluster.follow("Expand the volumes"));
+        jobs.pushDuring(() -> cluster.follow("Scale up"));
         assertThat(cluster.attempt(
                                 "helm upgrade quorumgate docker/helm/quorumgate --reuse-values --set founded=true,replicaCount=1")
                         .output())
                 .contains("quorumgate-1 is still a member");
         jobs.pushDuring(() -> {
             cluster.awaitRollout();
-            cluster.follow("Fewer nodes");
+            cluster.follow("Scale down");
             cluster.awaitRollout();
         });
         jobs.pushDuring(() -> fillAMachine(cluster));
         jobs.pushDuring(() -> {
-            cluster.follow("When a machine is lost");
+            cluster.follow("Kubernetes node failure");
             cluster.awaitRollout();
         });
         jobs.pushDuring(() -> shrinkWithoutHelmsCheck(cluster));
