@@ -35,7 +35,7 @@ find_archive() {
 make_archive() {
   local write=(-XX:ArchiveClassesAtExit="$archive.$$")
   ((java_version < 25)) || write=(-XX:AOTCacheOutput="$archive.$$" "$portable")
-  node='' failure='there is no temporary folder'
+  node='' failure='there is no temporary directory'
   work=$(mktemp -d) || return 1
   # If the script is stopped meanwhile, it leaves no files.
   trap '[[ -z $node ]] || kill -KILL "$node" 2>/dev/null && wait "$node" 2>/dev/null || true; rm -rf "$work" "$archive.$$"{,.config}' EXIT
@@ -75,7 +75,7 @@ prepare() {
   ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
   QUORUMGATE_PROFILE=throughput options node
   find_archive node
-  say "training the cache of a node; this takes a minute or two"
+  say "training the AOT cache of a node; this takes a minute or two"
   train_node $((java_version < 25 ? 0 : 30)) || die "$failure" # a longer run makes the cache larger, and all of it stays in memory
 }
 
