@@ -91,7 +91,8 @@ class ArchitectureTest {
     @Test
     void thereAreTenTopLevelPackages() throws IOException {
         try (Stream<Path> entries = Files.list(SOURCES)) {
-            assertThat(entries.map(entry -> entry.getFileName().toString())).containsExactlyInAnyOrderElementsOf(PACKAGES);
+            assertThat(entries.map(entry -> entry.getFileName().toString()))
+                    .containsExactlyInAnyOrderElementsOf(PACKAGES);
         }
     }
 

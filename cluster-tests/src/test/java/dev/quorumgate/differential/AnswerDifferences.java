@@ -114,7 +114,7 @@ final class AnswerDifferences {
                             PROTOBUF)),
             new KnownDifference(
                     "labels that escaping makes equal",
-                    "Names that become equal by escaping",
+                    "Names that collide after escaping",
                     "a scraper would refuse the scrape, or drop one of them at random",
                     Set.of(BODY),
                     Bodies::sameProtobufButDoubledLabels,
@@ -122,7 +122,7 @@ final class AnswerDifferences {
                     List.of(Request.put("/metrics/job/a/U__a_2e_b/1/a%20b/2", "m 1\n"), PROTOBUF)),
             new KnownDifference(
                     "GZIP in capitals",
-                    "`Accept-Encoding` in capitals",
+                    "Uppercase `Accept-Encoding` values",
                     "its values are case-insensitive",
                     Set.of(CONTENT_ENCODING),
                     step -> step.request()

@@ -48,7 +48,7 @@ final class BodyDifferences {
     static final List<KnownDifference> TABLE = List.of(
             new KnownDifference(
                     "text as editors save it",
-                    "Text as shells, editors and Windows save it",
+                    "Common text format deviations",
                     "the meaning is clear, and Prometheus accepts most of it in a scrape",
                     REFUSED,
                     step -> step.pushgateway().text().startsWith("text format parsing error in line ")
@@ -57,7 +57,7 @@ final class BodyDifferences {
                     List.of(push("m 1 \r\nn 1"))),
             new KnownDifference(
                     "trailing blanks in a HELP text",
-                    "Text as shells, editors and Windows save it",
+                    "Common text format deviations",
                     "they have no meaning",
                     Set.of(HELP, BODY),
                     step -> step.pushedTexts().anyMatch(text -> text.matches("(?s).*HELP[^\n]*[ \t\r]\n.*")),
@@ -65,7 +65,7 @@ final class BodyDifferences {
                     List.of(push("# HELP m x \nm 1\n"))),
             new KnownDifference(
                     "the TYPE of a histogram after its samples",
-                    "Text as shells, editors and Windows save it",
+                    "Common text format deviations",
                     "the Pushgateway stores the parts as separate metrics, and drops the type",
                     Set.of(SHOWN, HELP),
                     step -> step.pushgatewayAccepts()
@@ -76,7 +76,7 @@ final class BodyDifferences {
                     List.of(push("s_sum 1\ns_count 2\n# TYPE s summary\n"))),
             new KnownDifference(
                     "only a comment",
-                    "A push that is one comment with a literal",
+                    "The whole body is one comment",
                     "the push was meant to have several lines, of which none would be stored",
                     Set.of(STATUS, SHOWN),
                     step -> step.pushgatewayAccepts()
@@ -122,7 +122,7 @@ final class BodyDifferences {
                     List.of(Request.put("/metrics/job/a/le/1", "# TYPE h histogram\nh_count 1\n"))),
             new KnownDifference(
                     "a count below zero, in text",
-                    "Counts that no histogram or summary can have",
+                    "Invalid histogram or summary counts",
                     "the Pushgateway turns them into numbers that nobody pushed",
                     REFUSED,
                     text(": (negative count|negative bucket|count|bucket).*"),
@@ -130,7 +130,7 @@ final class BodyDifferences {
                     List.of(push("# TYPE s summary\ns_count -1\n"))),
             new KnownDifference(
                     "an inconsistent native histogram",
-                    "Native histograms that contradict themselves",
+                    "Internally inconsistent native histograms",
                     "Prometheus would drop the whole scrape",
                     REFUSED,
                     messages("metric \"[^\"]*\" \\{.*\\}: "),
@@ -221,7 +221,7 @@ final class BodyDifferences {
                     List.of(push("{} 1\n"))),
             new KnownDifference(
                     "a quote within a name",
-                    "A metric name in text that is only partly quoted",
+                    "A partly quoted metric name",
                     "the quote is in the wrong place",
                     REFUSED,
                     step -> !step.isProtobuf()

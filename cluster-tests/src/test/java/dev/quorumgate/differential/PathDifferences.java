@@ -37,7 +37,7 @@ final class PathDifferences {
                     List.of(Request.put("/metrics/job/a%2Fx%2F1", "m 1\n"))),
             new KnownDifference(
                     "a slash after the last value",
-                    "An extra slash at the end of a path",
+                    "A trailing slash",
                     "it has no meaning",
                     Set.of(STATUS, BODY, SHOWN),
                     step -> step.rawPath().endsWith("/")
@@ -90,7 +90,7 @@ final class PathDifferences {
                     List.of(Request.put("/metrics/job/%2E%2E", "m 1\n"))),
             new KnownDifference(
                     "an extra slash, or upper-case letters",
-                    "An extra slash at the end of a path",
+                    "A trailing slash",
                     "requests that write are never redirected",
                     Set.of(STATUS),
                     step -> step.pushgateway().isRedirect()
@@ -105,7 +105,7 @@ final class PathDifferences {
                     List.of(Request.put("/Metrics/job/a", "m 1\n"))),
             new KnownDifference(
                     "no job in a path",
-                    "An extra slash at the end of a path",
+                    "A trailing slash",
                     "the error names what is missing",
                     Set.of(STATUS),
                     step -> step.decodedPath().matches("/metrics/job(@base64)?/")

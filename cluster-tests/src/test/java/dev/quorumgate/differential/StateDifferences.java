@@ -37,7 +37,7 @@ final class StateDifferences {
                     followedByMany(Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"), "m 1\n")),
             new KnownDifference(
                     "the gateway's own metrics without a type",
-                    "A pushed metric has the name of one of the gateway's own and no `TYPE`",
+                    "An untyped pushed metric shares its name with a gateway metric",
                     "the output of every exporter contains them",
                     Set.of(STATUS, BODY, SHOWN),
                     step -> step.pushgateway()
@@ -47,7 +47,7 @@ final class StateDifferences {
                     List.of(Request.put("/metrics/job/a", "process_open_fds 1\n"))),
             new KnownDifference(
                     "a refused push breaks scrapes",
-                    "A push contradicts other groups",
+                    "A push conflicts with other groups",
                     "the Pushgateway stores the times of a refused push even if they contradict other groups",
                     Set.of(STATUS, SHOWN, BODY),
                     step -> step.mode().checked()
@@ -60,7 +60,7 @@ final class StateDifferences {
                             Request.put("/metrics/job/a/instance@base64/=", "m 1\n"))),
             new KnownDifference(
                     "an unchecked push breaks scrapes",
-                    "The same, with the consistency check off",
+                    "A conflicting push with the consistency check disabled",
                     "the series that was pushed first stays exposed",
                     Set.of(SHOWN),
                     step -> step.bothTakeUnchecked()
@@ -92,7 +92,7 @@ final class StateDifferences {
                                     .build()))),
             new KnownDifference(
                     "a gauge histogram beside another type",
-                    "A push contradicts other groups",
+                    "A push conflicts with other groups",
                     "scrapes of the Pushgateway end in the middle",
                     Set.of(STATUS, BODY, SHOWN),
                     step -> hasGaugeHistogram(step)
@@ -114,7 +114,7 @@ final class StateDifferences {
                     List.of(Request.put("/metrics/job/a", "go_goroutines 1\n"))),
             new KnownDifference(
                     "families of Quorumgate",
-                    "Families that begin with `quorumgate_`",
+                    "Metric names starting with `quorumgate_`",
                     "a pushed metric should not look like one of the gateway's",
                     Set.of(STATUS, SHOWN, BODY),
                     step -> step.request().plainBody().contains("quorumgate_")
@@ -155,7 +155,7 @@ final class StateDifferences {
                             Request.put("/metrics/job/b", "h_count 1\n"))),
             new KnownDifference(
                     "mistakes within a push and conflicts with other groups",
-                    "A push has several mistakes",
+                    "A push has several errors",
                     "a push is compared with other groups only if it is valid itself",
                     Set.of(BODY),
                     step -> step.pushgateway().text().startsWith(ErrorTexts.INCONSISTENT)

@@ -13,9 +13,7 @@ import java.util.Optional;
  * ConfigurationPageTest writes the new table for {@code docs/configuration.md}.
  */
 enum Flag {
-    WEB_LISTEN_ADDRESS(
-            "--web.listen-address=:9091",
-            "HTTP listen address. Repeat the flag for multiple addresses."),
+    WEB_LISTEN_ADDRESS("--web.listen-address=:9091", "HTTP listen address. Repeat the flag for multiple addresses."),
     WEB_SYSTEMD_SOCKET(
             "--web.systemd-socket=false",
             "Use systemd socket activation instead of --web.listen-address. Only one socket is supported."),
@@ -25,8 +23,7 @@ enum Flag {
                     + " Prometheus exporter format."),
     WEB_PUBLIC_HEALTH(
             "--web.public-health=true",
-            "Serve /-/healthy, /-/ready and /-/leader without authentication, for load balancer health"
-                    + " checks."),
+            "Serve /-/healthy, /-/ready and /-/leader without authentication, for load balancer health" + " checks."),
     WEB_TRUSTED_PROXIES(
             "--web.trusted-proxies=",
             "Load balancer addresses or networks, such as 10.0.0.5,10.1.0.0/16. For requests from these"
@@ -35,9 +32,7 @@ enum Flag {
             "--web.cors.origin=",
             "Fully anchored regular expression for the origins that may push from a browser, such as"
                     + " https://shop.example. If set, pushes from other origins are rejected."),
-    WEB_TELEMETRY_PATH(
-            "--web.telemetry-path=/metrics",
-            "Path under which to expose metrics."),
+    WEB_TELEMETRY_PATH("--web.telemetry-path=/metrics", "Path under which to expose metrics."),
     WEB_EXTERNAL_URL(
             "--web.external-url=",
             "URL at which clients reach this node through a proxy. Its path is the default for"
@@ -45,9 +40,7 @@ enum Flag {
     WEB_PROMETHEUS_URL(
             "--web.prometheus-url=",
             "URL at which browsers reach Prometheus. If set, the web UI links each metric to its graph."),
-    WEB_ROUTE_PREFIX(
-            "--web.route-prefix=",
-            "Prefix for all HTTP paths. Defaults to the path of --web.external-url."),
+    WEB_ROUTE_PREFIX("--web.route-prefix=", "Prefix for all HTTP paths. Defaults to the path of --web.external-url."),
     WEB_ENABLE_LIFECYCLE("--web.enable-lifecycle=false", "Allow PUT and POST /-/quit, which stop this node."),
     WEB_ENABLE_ADMIN_API(
             "--web.enable-admin-api=false",
@@ -78,9 +71,7 @@ enum Flag {
             "Directory for scheduled backups. It must exist, and nodes may share it. If unset, scheduled"
                     + " backups are disabled."),
     BACKUP_INTERVAL("--backup.interval=6h", "Time between scheduled backups, such as 1h or 1d."),
-    BACKUP_KEEP(
-            "--backup.keep=28",
-            "Number of this node's scheduled backups to keep in --backup.path."),
+    BACKUP_KEEP("--backup.keep=28", "Number of this node's scheduled backups to keep in --backup.path."),
     BACKUP_RESTORE_FROM(
             "--backup.restore-from=",
             "Backup file from which to bootstrap a new cluster. Use the same backup on all members."
@@ -124,9 +115,7 @@ enum Flag {
             "--cluster.tls-cert-file=",
             "Certificate chain (PEM) for mutual TLS between nodes. Requires --cluster.tls-key-file and"
                     + " --cluster.tls-ca-file."),
-    CLUSTER_TLS_KEY_FILE(
-            "--cluster.tls-key-file=",
-            "Private key (PEM) for --cluster.tls-cert-file."),
+    CLUSTER_TLS_KEY_FILE("--cluster.tls-key-file=", "Private key (PEM) for --cluster.tls-cert-file."),
     CLUSTER_TLS_CA_FILE(
             "--cluster.tls-ca-file=",
             "CA certificates (PEM) for verifying members. The node reloads the certificate, key and CA"
@@ -144,12 +133,8 @@ enum Flag {
             "--admin.tls-cert-file=",
             "Certificate chain (PEM) for the admin port. By default, the admin port uses the"
                     + " --cluster.tls-* files."),
-    ADMIN_TLS_KEY_FILE(
-            "--admin.tls-key-file=",
-            "Private key (PEM) for --admin.tls-cert-file."),
-    ADMIN_TLS_CA_FILE(
-            "--admin.tls-ca-file=",
-            "CA certificates (PEM) for verifying operators."),
+    ADMIN_TLS_KEY_FILE("--admin.tls-key-file=", "Private key (PEM) for --admin.tls-cert-file."),
+    ADMIN_TLS_CA_FILE("--admin.tls-ca-file=", "CA certificates (PEM) for verifying operators."),
     SHUTDOWN_DELAY(
             "--shutdown.delay=3s",
             "How long a node keeps serving after a shutdown request. Meanwhile, /-/ready returns 503 so"
@@ -163,8 +148,7 @@ enum Flag {
             "Accept any UTF-8 characters in metric and label names. In URL paths, names can also use U__"
                     + " escaping. Protobuf bodies do not need this flag."),
     PUSH_DROP_TIMESTAMPS(
-            "--push.drop-timestamps=false",
-            "Strip timestamps from pushed samples instead of rejecting the push."),
+            "--push.drop-timestamps=false", "Strip timestamps from pushed samples instead of rejecting the push."),
     PUSH_MAX_BODY_SIZE(
             "--push.max-body-size=64MiB",
             "Maximum push size, before and after decompression. A small heap lowers the limit. If you set"
@@ -198,8 +182,7 @@ enum Flag {
     LIMIT_LABEL_VALUE_LENGTH(
             "--limit.label-value-length=0", "Maximum length of a label value in bytes. 0 means no limit."),
     SCRAPE_TIMEOUT(
-            "--scrape.timeout=5s",
-            "How long a scrape may wait for a quorum to confirm that this node is up to date."),
+            "--scrape.timeout=5s", "How long a scrape may wait for a quorum to confirm that this node is up to date."),
     SCRAPE_MAX_STALENESS(
             "--scrape.max-staleness=0s",
             "How long a node keeps serving its last state, marked as stale, after loss of quorum. With"
@@ -208,17 +191,12 @@ enum Flag {
             "--raft.election-timeout=1s",
             "Maximum time without a message from the leader before a follower starts an election. Lower it"
                     + " only on hosts with little load."),
-    RAFT_SNAPSHOT_ENTRIES(
-            "--raft.snapshot-entries=20000",
-            "Number of new Raft log entries that triggers a snapshot."),
+    RAFT_SNAPSHOT_ENTRIES("--raft.snapshot-entries=20000", "Number of new Raft log entries that triggers a snapshot."),
     RAFT_SNAPSHOT_LOG_SIZE(
-            "--raft.snapshot-log-size=64MiB",
-            "Total size of new Raft log entries that triggers a snapshot."),
+            "--raft.snapshot-log-size=64MiB", "Total size of new Raft log entries that triggers a snapshot."),
     LOG_LEVEL("--log.level=info", "Log level: debug, info, warn or error."),
     LOG_FORMAT("--log.format=logfmt", "Log format: logfmt or json."),
-    LOG_ACCESS(
-            "--log.access=false",
-            "Log each HTTP request at info level.");
+    LOG_ACCESS("--log.access=false", "Log each HTTP request at info level.");
 
     static final String ENVIRONMENT_PREFIX = "QUORUMGATE_";
 

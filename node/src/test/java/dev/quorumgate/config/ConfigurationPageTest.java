@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/configuration.md");
     private static final Path GENERATED = Path.of("target/configuration.md");
-    private static final String HEADER = "| flag | default | meaning |\n| --- | --- | --- |\n";
+    private static final String HEADER = "| Flag | Default | Description |\n| --- | --- | --- |\n";
 
     @Test
     void listsEachFlag() throws IOException {

@@ -263,7 +263,7 @@ class NodeConfigReaderTest {
                         "--cluster.listen-address: expected a port from 1 to 65535, got 0"),
                 arguments(
                         "--cluster.listen-address=:9192",
-                        "--admin.listen-address: needs a port of its own; 9192 is that of --cluster.listen-address"),
+                        "--admin.listen-address: needs a port of its own; 9192 is used by --cluster.listen-address"),
                 arguments(
                         "--web.telemetry-path=metrics",
                         "--web.telemetry-path: expected a path that begins with '/', got 'metrics'"),
@@ -276,11 +276,11 @@ class NodeConfigReaderTest {
                         "--push.disable-consistency-check: expected true or false, got 'maybe'"),
                 arguments(
                         "--cluster.node-id=a/b",
-                        "--cluster.node-id: expected up to 63 letters, digits, '.', '_' and '-', the first one a letter"
+                        "--cluster.node-id: expected up to 63 letters, digits, '.', '_' and '-', starting with a letter"
                                 + " or digit, got 'a/b'"),
                 arguments(
                         "--cluster.node-id=127.0.0.1:9191", // the address of this node
-                        "--cluster.node-id: expected up to 63 letters, digits, '.', '_' and '-', the first one a letter"
+                        "--cluster.node-id: expected up to 63 letters, digits, '.', '_' and '-', starting with a letter"
                                 + " or digit, got '127.0.0.1:9191'"),
                 arguments(
                         "--cluster.initial-members=n1=:9093",
@@ -297,7 +297,7 @@ class NodeConfigReaderTest {
                         "--cluster.node-id: 'n4' is not in --cluster.initial-members; expected one of n1, n2, n3"),
                 arguments(
                         "--cluster.advertise-address=x:1 --cluster.initial-members=" + MEMBERS,
-                        "--cluster.advertise-address: 'x:1' is not what --cluster.initial-members says of 'n1':"
+                        "--cluster.advertise-address: 'x:1' differs from the --cluster.initial-members entry for 'n1':"
                                 + " 'host1:9191'"));
     }
 

@@ -137,7 +137,7 @@ public class ImportTest {
 
         assertThat(result.exitCode()).as(result.toString()).isEqualTo(1);
         assertThat(leftBehind(result.json()))
-                .contains("exemplars, units, times of creation, native histograms 1", "native and gauge histograms 1");
+                .contains("exemplars, units, created timestamps, native histograms 1", "native and gauge histograms 1");
         assertThat(result.json().getAsJsonArray("groups").toString())
                 .containsPattern("refused: .*collected metric .* it is pushed as");
         assertThat(samples(cluster.leader().gateway())).hasSize(1);
@@ -184,7 +184,7 @@ public class ImportTest {
         Cli cli = run.cluster().nodes(1).start().cli();
 
         assertThat(cli.run("import", pushgateway.url() + "/nowhere"))
-                .satisfies(result -> ends(result, 1, "answers 404", "the URL of a Pushgateway"));
+                .satisfies(result -> ends(result, 1, "returns 404", "the URL of a Pushgateway"));
         assertThat(cli.run("import", "http://127.0.0.1:9")).satisfies(result -> ends(result, 4, "http://127.0.0.1:9"));
         assertThat(cli.run("import", "127.0.0.1:9091"))
                 .satisfies(result -> ends(result, 2, "expected http://HOST:PORT"));

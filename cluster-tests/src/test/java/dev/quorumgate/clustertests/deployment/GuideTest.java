@@ -60,16 +60,16 @@ class GuideTest {
             "Start a cluster",
             "Routine checks",
             "One node is down",
-            "A node that is cut off",
-            "Stopping and restarting",
-            "An upgrade that fails",
+            "Network partition",
+            "Rolling restart",
+            "Roll back a failed upgrade",
             "Add a member",
             "Take a backup and rehearse a restore",
-            "The majority is lost",
-            "All addresses change",
+            "Loss of quorum",
+            "Change all addresses",
             "Recover deleted groups",
-            "A clock that is wrong",
-            "A disk fills up",
+            "Clock skew",
+            "Full disk",
             "Compare the data of the members");
 
     @Test
@@ -139,18 +139,18 @@ class GuideTest {
     private static void restartsAndAnIsolatedNode(Machines machines, ManualCluster cluster) throws Exception {
         cluster.restart("host1");
         assertThat(scrape(machines, "host1")).contains(series("etl", 4));
-        new Procedure(machines, UPGRADES, "An upgrade that fails").rest(OPERATOR);
+        new Procedure(machines, UPGRADES, "Roll back a failed upgrade").rest(OPERATOR);
 
         machines.isolate("host1", HOSTS);
         machines.awaitReady("host2");
-        Procedure cut = new Procedure(machines, FAILURES, "A node that is cut off");
+        Procedure cut = new Procedure(machines, FAILURES, "Network partition");
         cut.next(OPERATOR);
         assertThat(cut.next(OPERATOR)).contains("host1");
         machines.heal();
         cut.rest(OPERATOR);
 
-        new Procedure(machines, FAILURES, "A clock that is wrong").rest(OPERATOR);
-        new Procedure(machines, "docs/operating/disk-and-memory.md", "A disk fills up").rest(OPERATOR);
+        new Procedure(machines, FAILURES, "Clock skew").rest(OPERATOR);
+        new Procedure(machines, "docs/operating/disk-and-memory.md", "Full disk").rest(OPERATOR);
     }
 
     private static void furtherMembers(Machines machines, ManualCluster cluster) throws Exception {
@@ -190,7 +190,7 @@ class GuideTest {
             machines.require(host, "sudo rm -r /var/lib/quorumgate");
         }
 
-        Procedure lost = new Procedure(machines, RECOVERY, "The majority is lost");
+        Procedure lost = new Procedure(machines, RECOVERY, "Loss of quorum");
         assertThat(cluster.runAll("host1", lost.take(4))).contains("quorumgate serve ", "--cluster.node-id=host1");
         assertThat(scrape(machines, "host1")).contains(series("etl", 3));
         cluster.balance(BALANCER);
@@ -220,7 +220,7 @@ class GuideTest {
             machines.require(host, "sudo systemctl stop quorumgate");
         }
 
-        Procedure moved = new Procedure(machines, RECOVERY, "All addresses change");
+        Procedure moved = new Procedure(machines, RECOVERY, "Change all addresses");
         cluster.runAll("host1", moved.take(2));
         cluster.runAll(OPERATOR, moved.take(2));
         List<String> restore = moved.take(2);

@@ -78,7 +78,7 @@ final class ManualCluster {
 
     /** Restarts a member as the manual does. */
     void restart(String host) throws IOException, InterruptedException {
-        Procedure restart = new Procedure(machines, "docs/operating/upgrades.md", "Stopping and restarting");
+        Procedure restart = new Procedure(machines, "docs/operating/upgrades.md", "Rolling restart");
         runAll(
                 host,
                 restart.take(4).stream()

@@ -103,8 +103,7 @@ class PackagedJavaTest {
     @ParameterizedTest
     @ValueSource(strings = {"LANG=", "LC_ALL=C", "LANG=xx_XX.UTF-8"})
     void aNodeUsesItsCacheWithoutAUsableLocale(String locale, TestRun run) throws Exception {
-        assertThat(start(run, locale).cli().run("doctor", "--all").out())
-                .contains("profile burst, with its trained cache");
+        assertThat(start(run, locale).cli().run("doctor", "--all").out()).contains("profile burst, with its AOT cache");
     }
 
     @Test
@@ -113,7 +112,7 @@ class PackagedJavaTest {
         Shell.require(
                 List.of("bash", "-ec", "cd \"$0\"; cp classes-* intact; truncate -s 1M classes-*", home + "/cache"));
 
-        assertThat(start(run).cli().run("doctor").out()).contains("it has rejected its cache");
+        assertThat(start(run).cli().run("doctor").out()).contains("has rejected its AOT cache");
     }
 
     @Test

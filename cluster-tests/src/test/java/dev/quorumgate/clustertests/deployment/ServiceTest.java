@@ -448,7 +448,7 @@ class ServiceTest {
                         .containsPattern("host2:9192[^\\n]*is not signed by an authority in"));
         Waiting.untilAsserted(
                 "doctor finds the certificate of another host",
-                () -> assertThat(machines.run("host3", doctor).output()).contains("it is not for host3"));
+                () -> assertThat(machines.run("host3", doctor).output()).contains("it is not valid for host3"));
 
         for (String host : List.of("host2", "host3")) {
             machines.require(OPERATOR, "scp tls/" + host + "/* " + host + ":");

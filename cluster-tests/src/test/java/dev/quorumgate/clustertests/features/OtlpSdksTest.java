@@ -169,8 +169,8 @@ class OtlpSdksTest {
                 Files.writeString(run.folder("backend").resolve("empty.yml"), ""),
                 address,
                 List.of("--web.enable-remote-write-receiver", FEATURES));
-        String recipe = Files.readString(Build.root().resolve("docs/opentelemetry.md"))
-                .split("# Without a Prometheus of your own\n", 2)[1];
+        String recipe =
+                Files.readString(Build.root().resolve("docs/opentelemetry.md")).split("# Remote write\n", 2)[1];
         Path configuration = Files.writeString(
                 run.folder("agent").resolve("agent.yml"),
                 recipe.split("```(yaml)?\n", 3)[1]

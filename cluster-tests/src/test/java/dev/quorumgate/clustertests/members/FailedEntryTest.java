@@ -99,7 +99,7 @@ class FailedEntryTest {
             Cli.Result plan = runFromTheManual("recover plan", build, cluster, leader);
             assertThat(plan.err())
                     .contains("cannot be applied", "--skip-failed")
-                    .doesNotContain("just start");
+                    .doesNotContain("start these nodes again");
 
             assertThat(runFromTheManual("recover apply", build, cluster, leader).out())
                     .contains("{job=\"bad\"}");

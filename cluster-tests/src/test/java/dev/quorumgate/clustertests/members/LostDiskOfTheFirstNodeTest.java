@@ -38,8 +38,8 @@ class LostDiskOfTheFirstNodeTest {
         Node.joining(run, "n3", first).isAddedBy(first);
 
         assertThat(told)
-                .contains("n1 began alone")
-                .contains("add this flag", "--cluster.join=" + second.address.admin());
+                .contains("n1 was bootstrapped as a single node")
+                .contains("Add this flag", "--cluster.join=" + second.address.admin());
         Node lost = first.withoutItsData(run, "lost");
         lost.startAndRequireRefusal();
 

@@ -92,8 +92,11 @@ class LostMembersTest {
 
         Waiting.until(
                 "the status names both leaders",
-                () -> cli(run, second).run("status").out().contains("n1 and " + second + " lead at the same time"));
-        assertThat(cli(run, second).run("doctor").out()).contains("lead at the same time");
+                () -> cli(run, second)
+                        .run("status")
+                        .out()
+                        .contains("n1 and " + second + " are leaders at the same time"));
+        assertThat(cli(run, second).run("doctor").out()).contains("are leaders at the same time");
         assertThat(cli(run, second).run("health").exitCode()).isNotZero();
         for (ClusterNode node : List.of(first, second)) {
             Waiting.until(

@@ -232,7 +232,7 @@ class RecoverTest {
         Cli.Result json = plan(cli, folders, "json");
         assertThat(json.json().get("folders").getAsJsonArray()).hasSize(3);
         assertThat(json.json().get("lost").getAsString()).startsWith("nothing that was acknowledged");
-        assertThat(json.err()).contains("it is better to just start these nodes again");
+        assertThat(json.err()).contains("start these nodes again instead of recovering");
 
         assertThat(cli.run("recover", "plan", "/nowhere").exitCode()).isEqualTo(1);
         assertThat(cli.run("recover", "plan").exitCode()).isEqualTo(2);

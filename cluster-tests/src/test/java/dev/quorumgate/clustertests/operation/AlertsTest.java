@@ -178,7 +178,7 @@ class AlertsTest {
         assertThat(dashboard.value(watched.prometheus(), "Pushes lost"))
                 .as("after one push that HAProxy has tried three times")
                 .isEqualTo(before + 1);
-        assertThat(dashboard.value(watched.prometheus(), "Losses tolerated")).isEqualTo(-1);
+        assertThat(dashboard.value(watched.prometheus(), "Failure tolerance")).isEqualTo(-1);
         // A single refusal is forgotten before the last of these alerts is due.
         Waiting.untilAsserted("these alerts and no others", () -> {
             assertThat(watched.balancer().push("/job/lost", "lost 1\n").status())

@@ -34,8 +34,8 @@ class DashboardTest {
         prometheus.awaitScrapes(3);
 
         assertThat(Dashboard.shipped().shown(prometheus))
-                .contains("Losses tolerated: single node", "Failing jobs: Job=backup, Cause=exit_code")
-                .containsPattern("longest: Job=etl, Age=[\\d.]+ (s|mins?), .*shard=120\n")
+                .contains("Failure tolerance: single node", "Failing jobs: Job=backup, Cause=exit_code")
+                .containsPattern("pushed groups: Job=etl, Age=[\\d.]+ (s|mins?), .*shard=120\n")
                 .doesNotContain(RED, "Time=");
     }
 }

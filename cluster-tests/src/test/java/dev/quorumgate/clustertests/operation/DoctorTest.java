@@ -95,7 +95,7 @@ class DoctorTest {
         assertThat(result.json().getAsJsonArray("findings").toString())
                 .contains(
                         "Connection refused",
-                        "no further one may fail",
+                        "one more failure loses the quorum",
                         lost.address().raft(),
                         "the endpoint " + lost.address().admin());
         for (JsonElement each : result.json().getAsJsonArray("findings")) {

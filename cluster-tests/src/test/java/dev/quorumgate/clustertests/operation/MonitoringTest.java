@@ -134,7 +134,7 @@ class MonitoringTest {
             assertThat(DOCS.resolve("runbooks/" + alert + ".md"))
                     .content()
                     .startsWith("# " + alert + "\n")
-                    .contains("**Impact:**", "## Look first", "## What to do", "**The alert ends**");
+                    .contains("**Impact:**", "## Diagnosis", "## Mitigation", "**The alert resolves**");
             assertThat(DOCS.resolve("runbooks/README.md")).content().contains("(" + alert + ".md)");
         });
         try (Stream<Path> pages = Files.list(DOCS.resolve("runbooks"))) {
@@ -175,7 +175,7 @@ class MonitoringTest {
                 .containsExactly("Failing jobs", "Overdue jobs");
         assertThat(rows(dashboard))
                 .containsExactly(
-                        "Is it all right?",
+                        "Overview",
                         "Pushes",
                         "Jobs and rules",
                         "OTLP and totals",
@@ -195,7 +195,7 @@ class MonitoringTest {
         Dashboard dashboard = Dashboard.shipped();
         Prometheus open = watched.prometheus(OPEN_JOBS);
         Waiting.until("no backup is reported", () -> open.firing().contains("QuorumgateNoBackup{job=quorumgate}"));
-        assertThat(dashboard.value(open, "Age of the last backup")).isEqualTo(-1);
+        assertThat(dashboard.value(open, "Last backup age")).isEqualTo(-1);
         Instant beforeBackup = Instant.now();
         watched.cli()
                 .require(
@@ -208,7 +208,7 @@ class MonitoringTest {
 
         Files.writeString(watched.webConfig(), USERS);
         watched.assertCannotBeScraped(open);
-        assertThat(watched.doctor(OPEN_JOBS)).contains("the nodes ask for a password, and the job has none");
+        assertThat(watched.doctor(OPEN_JOBS)).contains("the nodes require basic auth, and the job has no credentials");
 
         watched.cli().applyRules(RULES + "access:\n" + OTHER_RIGHTS);
         cluster.node("n2").kill();
@@ -216,12 +216,12 @@ class MonitoringTest {
         cluster.awaitAllReady();
         Prometheus secured = watched.prometheus(JOBS_WITH_PASSWORD);
         watched.assertCannotBeScraped(secured);
-        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("lacks the right", "scrapes get 403");
+        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("lacks the permission", "scrapes get 403");
 
         watched.cli().applyRules(RULES + example(ACCESS_SECTION) + OTHER_RIGHTS);
-        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("no common mistake found");
+        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("no common error found");
         watched.assertAlertsAndPanels(secured, PASSWORD);
-        assertThat(dashboard.value(secured, "Age of the last backup"))
+        assertThat(dashboard.value(secured, "Last backup age"))
                 .as("after a restart of the node that sent it")
                 .isBetween(1.0, Duration.between(beforeBackup, Instant.now()).toSeconds() + 1.0);
 
@@ -316,7 +316,7 @@ class MonitoringTest {
                 // SampleJobs has 4 groups with 6 series, and the team has one more of each.
                 assertThat(dashboard.value(prometheus, "Groups")).isEqualTo(5);
                 assertThat(dashboard.value(prometheus, "Series")).isEqualTo(7);
-                assertThat(dashboard.values(prometheus, "Use of limits", "limit"))
+                assertThat(dashboard.values(prometheus, "Limit usage", "limit"))
                         .isEqualTo(Map.of("max_groups", 1.0, "--limit.groups", 0.05));
                 assertThat(dashboard.values(prometheus, "Overdue jobs", "pushed_job"))
                         .containsOnlyKeys("invoices");
@@ -324,9 +324,9 @@ class MonitoringTest {
                         .containsOnlyKeys("team");
                 assertThat(dashboard.value(prometheus, "Jobs failing")).isEqualTo(1);
                 Map.of(
-                                "Leader known",
+                                "Has leader",
                                 1,
-                                "Losses tolerated",
+                                "Failure tolerance",
                                 1,
                                 "Nodes scraped",
                                 3,
@@ -336,7 +336,7 @@ class MonitoringTest {
                                 0,
                                 "Jobs overdue",
                                 1,
-                                "Fullest limit",
+                                "Highest limit usage",
                                 1)
                         .forEach((title, number) -> assertThat(dashboard.value(prometheus, title))
                                 .as(title)
@@ -371,19 +371,18 @@ class MonitoringTest {
             assertThat(push("/job/lost", PASSWORD)).isEqualTo(503);
             Waiting.untilAsserted("the panels on the majority", () -> {
                 assertThat(dashboard.value(prometheus, "Pushes lost")).isEqualTo(1);
-                assertThat(dashboard.value(prometheus, "Leader known")).isZero();
-                assertThat(dashboard.value(prometheus, "Losses tolerated")).isEqualTo(-1);
-                assertThat(dashboard.values(prometheus, "Lag of members", "member"))
+                assertThat(dashboard.value(prometheus, "Has leader")).isZero();
+                assertThat(dashboard.value(prometheus, "Failure tolerance")).isEqualTo(-1);
+                assertThat(dashboard.values(prometheus, "Replication lag", "member"))
                         .isEqualTo(Map.of("n1", 0.0));
-                assertThat(dashboard.values(prometheus, "Silence of members", "member"))
+                assertThat(dashboard.values(prometheus, "Time since last contact", "member"))
                         .containsOnlyKeys("n2", "n3")
                         .allSatisfy((member, seconds) -> assertThat(seconds).isPositive());
-                assertThat(dashboard.value(prometheus, "Age of the last backup"))
+                assertThat(dashboard.value(prometheus, "Last backup age"))
                         .as("although its node is down")
                         .isPositive();
                 // That panel needs a scrape of the pushed metrics.
-                assertThat(dashboard.emptyPanels(prometheus))
-                        .containsExactly("Groups that were not pushed for longest");
+                assertThat(dashboard.emptyPanels(prometheus)).containsExactly("Least recently pushed groups");
             });
             assertThat(prometheus.firing()).noneMatch(alert -> alert.startsWith("QuorumgateCannotBeScraped"));
             assertRunbooksOpen(prometheus, PASSWORD);

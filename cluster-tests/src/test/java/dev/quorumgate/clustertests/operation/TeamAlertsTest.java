@@ -79,7 +79,7 @@ class TeamAlertsTest {
                 "a rule has raised the severity of the guess",
                 () -> assertThat(messages.keySet())
                         .anyMatch(message -> message.startsWith(
-                                "/payments The job invoices is overdue on batch-01, by its learned interval.")));
+                                "/payments The job invoices is overdue on batch-01, based on its learned interval.")));
         for (Map.Entry<String, String> message : messages.entrySet()) {
             String job = message.getKey().split(" ", -1)[3];
             assertThat(message.getValue()).endsWith("/job?name=" + job);

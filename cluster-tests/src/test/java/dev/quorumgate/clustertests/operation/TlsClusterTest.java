@@ -106,7 +106,7 @@ public class TlsClusterTest {
         ClusterNode follower = cluster.followers().get(0);
         Cli anyNode = olga.with("QUORUMGATE_ENDPOINTS", follower.address().admin());
 
-        assertThat(anyNode.run("doctor", PATIENT).out()).doesNotContain("no answer", "no connection");
+        assertThat(anyNode.run("doctor", PATIENT).out()).doesNotContain("no answer", "no response", "no connection");
         assertThat(anyNode.require("verify", PATIENT).out()).contains("equal", "yes");
         anyNode.require("snapshot", "create", PATIENT);
         anyNode.require("leader", "transfer", follower.name(), PATIENT);

@@ -205,7 +205,7 @@ class VerbsTest {
         NodeAddress address = shrinking.leader().address();
         expect(cli, 4, "it is the Raft port", "status --endpoints " + address.raft());
         expect(cli, 4, "this is an HTTP port, not an admin port", "status --endpoints " + address.http());
-        expect(cli, 6, "needs the id of the cluster", "wipe");
+        expect(cli, 6, "requires the cluster id", "wipe");
         expect(cli, 6, "tolerance 0: the next failure stops the cluster", "member remove n3");
         Cli.Result forced = cli.run("member", "remove", "n3", "--force", "0000", "--dry-run");
         assertThat(forced.exitCode()).as("%s", forced).isEqualTo(2);
@@ -219,11 +219,11 @@ class VerbsTest {
                 .filter(node -> !node.equals(leader))
                 .findFirst()
                 .orElseThrow();
-        expect(cli, 6, "could not store anything any more", "member remove " + left.name());
+        expect(cli, 6, "could no longer accept writes", "member remove " + left.name());
 
         leader.process().pause();
         Cli only = shrinking.cli().with("QUORUMGATE_ENDPOINTS", left.address().admin());
-        expect(only, 5, "no majority confirms|leader", "leader show");
+        expect(only, 5, "no leader has a quorum|leader", "leader show");
         expect(only, 5, "leader|majority", "leader transfer");
         expect(only, 5, "leader|majority", "health --timeout 6s");
         expect(only, 5, "this node knows no leader", "push - --job etl --timeout 3s", "m 1\n");

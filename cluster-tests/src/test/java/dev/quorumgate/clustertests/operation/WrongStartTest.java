@@ -201,11 +201,11 @@ class WrongStartTest {
                 lone(run, "other-cluster", address, "--cluster.initial-members=n1=127.0.0.1:1:2,n2=127.0.0.1:3:4");
 
         otherName.start();
-        assertRefuses(otherName, "belongs to node 'n1' and this one is started as 'n2'", "--cluster.node-id=n1");
+        assertRefuses(otherName, "belongs to node 'n1' but this node was started as 'n2'", "--cluster.node-id=n1");
 
         otherCluster.start();
         assertRefuses(
-                otherCluster, "belongs to node 'n1' of a cluster of its own", "without --cluster.initial-members");
+                otherCluster, "belongs to node 'n1' of a single-node cluster", "without --cluster.initial-members");
     }
 
     @Test

@@ -37,7 +37,7 @@ class ClusterPageTest {
         leader.kill();
         browser.await(member(leader), "unreachable");
         browser.await(member(leader), "unknown");
-        browser.await(member(leader), "no answer from");
+        browser.await(member(leader), "no response from");
         Waiting.until(
                 "another leader is shown",
                 () -> List.of(watched.name(), other.name()).contains(browser.text("#leader")));

@@ -20,7 +20,7 @@ class HeapPlanTest {
 
     static List<String> rowsOfTheSizingTable() throws IOException {
         try (Stream<String> lines = Files.lines(Path.of("../docs/performance.md"))) {
-            return lines.dropWhile(line -> !line.startsWith("| memory limit | heap |"))
+            return lines.dropWhile(line -> !line.startsWith("| Memory limit "))
                     .skip(2)
                     .takeWhile(line -> line.startsWith("|"))
                     .toList();

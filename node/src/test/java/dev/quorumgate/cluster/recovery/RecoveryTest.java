@@ -266,7 +266,7 @@ class RecoveryTest {
 
         assertThat(run(words, "recover", "apply", folderName, "--yes")).isEqualTo(6);
         assertThat(words.toString())
-                .contains("a majority of the voters is here; start these nodes again", "--force " + CLUSTER);
+                .contains("a majority of the voters; start these nodes again", "--force " + CLUSTER);
         assertThat(run(words, "recover", "apply", folderName, "--yes", "--force", "another"))
                 .isEqualTo(2);
         assertThat(run(words, "recover", "apply", folderName, "--node", "n7")).isEqualTo(2);

@@ -42,7 +42,7 @@ class MetricsPageTest {
     private static final Path PAGE = Path.of("../docs/metrics.md");
     private static final Path GENERATED = Path.of("target/metrics.md");
     private static final Path SOURCES = Path.of("src/main/java/dev/quorumgate/gateway/telemetry");
-    private static final String HEADER = "| metric | type | labels | meaning |\n| --- | --- | --- | --- |\n";
+    private static final String HEADER = "| Metric | Type | Labels | Description |\n| --- | --- | --- | --- |\n";
     private static final Pattern NAME = Pattern.compile("(?:quorumgate|pushgateway)_\\w+");
 
     @Test
