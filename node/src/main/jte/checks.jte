@@ -7,7 +7,7 @@
 !{var job = page.row().job();}
 !{var hasSeveral = page.hasSeveral();}
 <section data-key="checks">
-<h2>@if(job.checkCount() > page.paging().total())${Format.count(page.paging().total())} of @endif${Format.count(job.checkCount(), "check")}@if(hasSeveral) <small>Problems come first. Choose a check to see its own runs.</small>@endif</h2>
+<h2>@if(job.checkCount() > page.paging().total())${Format.count(page.paging().total())} of @endif${Format.count(job.checkCount(), "check")}@if(hasSeveral) <small>Checks with problems are listed first. Select a check to see only its runs.</small>@endif</h2>
 @if(!page.shared().isEmpty())
 <p class="applied" data-key="shared"><span class="muted">Shared labels:</span> @template.labels(labels = page.shared(), most = GroupsPage.VALUE_LENGTH_MAX)</p>
 @endif

@@ -8,15 +8,15 @@
 <dl class="tiles">
 <div><dt>Leader</dt><dd id="leader">@if(page.leader().isPresent())<span class="mono">${page.leader().get()}</span>@else<span class="bad">No leader</span>@endif</dd></div>
 <div><dt>Members online</dt><dd id="answering">${page.answering()}</dd></div>
-<div><dt>Answered by</dt><dd class="mono">${page.node().self().name()}</dd></div>
+<div><dt>Served by</dt><dd class="mono">${page.node().self().name()}</dd></div>
 <div><dt>Term</dt><dd>${Format.count(page.view().term())}</dd></div>
 <div><dt>Commit index</dt><dd>${page.commitIndex()}</dd></div>
-<div><dt>Applied index here</dt><dd id="applied">${page.appliedIndex()}</dd></div>
+<div><dt>Local applied index</dt><dd id="applied">${page.appliedIndex()}</dd></div>
 </dl>
 <div class="scroll" role="region" aria-label="Members" tabindex="0">
 <table class="members">
 <caption class="unseen">Members of the cluster</caption>
-<thead><tr><th scope="col" title="With its Raft address and its admin address">Member</th><th scope="col">Role</th><th scope="col">Health</th><th scope="col" class="n" title="Time since the member last answered the leader">Last seen</th><th scope="col" class="n" title="Log entries that the member still lacks">Lag</th><th scope="col" class="n">Applied</th><th scope="col" class="n">Groups</th><th scope="col" class="n">Disk free</th><th scope="col">Version</th><th scope="col" class="n">Up for</th></tr></thead>
+<thead><tr><th scope="col" title="Name, Raft address and admin address">Member</th><th scope="col">Role</th><th scope="col">Health</th><th scope="col" class="n" title="Time since the member last responded to the leader">Last seen</th><th scope="col" class="n" title="Log entries not yet replicated to the member">Lag</th><th scope="col" class="n">Applied</th><th scope="col" class="n">Groups</th><th scope="col" class="n">Disk free</th><th scope="col">Version</th><th scope="col" class="n">Uptime</th></tr></thead>
 <tbody>
 @for(var member : page.members())
 <tr data-key="${member.member().id().toString()}">
@@ -35,8 +35,8 @@
 </tbody>
 </table>
 </div>
-<p class="muted"><code>quorumgate status</code> shows the same in a shell.</p>
+<p class="muted"><code>quorumgate status</code> shows the same information on the command line.</p>
 @if(!page.clusterId().isEmpty())
-<p class="muted">Cluster id <code>${page.clusterId()}</code></p>
+<p class="muted">Cluster ID <code>${page.clusterId()}</code></p>
 @endif
 `)

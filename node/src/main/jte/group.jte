@@ -5,7 +5,7 @@
 @param Frame frame
 @param GroupView group
 @template.layout(frame = frame, title = group.row().title(), content = @`
-<p class="crumb"><a href="groups">← All groups</a> · <a href="${Links.job(group.row().key().job())}">Its job</a></p>
+<p class="crumb"><a href="groups">← All groups</a> · <a href="${Links.job(group.row().key().job())}">Job page</a></p>
 <div class="title">
 <h1>@template.labels(labels = group.row().labels(), most = 20000, search = "")</h1>
 @if(group.row().address().path().isPresent() && frame.mayDelete(group.row().key()))

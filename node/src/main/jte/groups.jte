@@ -45,12 +45,12 @@
 @if(page.rows().isEmpty())
 <div class="empty">
 @if(filter.isFailingOnly())
-<p>No such group is failing.</p>
+<p>No matching group is failing.</p>
 @elseif(filter.showsAll())
 <p>There are no groups.</p>
 @else
 <p>No groups match “${Format.cut(filter.search(), 200)}”.</p>
-<p class="muted"><code>name=value</code> finds grouping labels; the value alone also finds labels of metrics. You can also search the <a href="${Links.to("refused", "q", filter.search())}">refused pushes</a> or the <a href="${Links.to("trash", "q", filter.search())}">trash</a>.</p>
+<p class="muted"><code>name=value</code> searches grouping labels only. Enter just the value to search metric labels too. You can also search the <a href="${Links.to("refused", "q", filter.search())}">refused pushes</a> or the <a href="${Links.to("trash", "q", filter.search())}">trash</a>.</p>
 @endif
 </div>
 @else

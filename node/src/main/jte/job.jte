@@ -6,7 +6,7 @@
 @param JobPage page
 !{var job = page.row().job();}
 @template.layout(frame = frame, title = page.row().name() + ": " + job.state().word(), content = @`
-<p class="crumb"><a href="./">← All jobs</a>@if(page.chosen().isPresent()) · <a href="${page.link("")}">The whole job</a>@endif</p>
+<p class="crumb"><a href="./">← All jobs</a>@if(page.chosen().isPresent()) · <a href="${page.link("")}">All checks of this job</a>@endif</p>
 <div class="title" data-key="title">
 <h1>${page.row().name()} @template.state(next = page.row().next())</h1>
 <p class="actions"><a href="${Links.to("groups", "q", Links.jobTerm(job.name()))}">${Format.count(job.groups(), "group")}</a>

@@ -20,11 +20,11 @@
 </nav>
 </div>
 @if(page.rows().isEmpty())
-<div class="empty"><p>@if(page.total() == 0 && !page.search().isEmpty())No jobs match “${Format.cut(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "such job"} is ${page.state().get().word()}.@else There are no jobs.@endif</p></div>
+<div class="empty"><p>@if(page.total() == 0 && !page.search().isEmpty())No jobs match “${Format.cut(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${page.state().get().word()}.@else There are no jobs.@endif</p></div>
 @else
 @template.jobtable(frame = frame, rows = page.rows())
 @template.paging(paging = page.paging(), address = page.address())
 @endif
-<p class="note">In the strip, a green bar is a run that worked, a red bar with a cross one that failed, and an empty bar one that was missed. A taller bar took longer. The latest run is on the right. “Learned” marks a run that is missing only by the usual interval of its job. <a href="docs?page=docs/jobs.md#states">More about states</a></p>
+<p class="note">Each bar is one run: green if it succeeded, red with a cross if it failed, and empty if it was missed. Taller bars are longer runs. The latest run is on the right. “Learned” means that no schedule is set, and a run is overdue based on the job's usual interval. <a href="docs?page=docs/jobs.md#states">More about states</a></p>
 @endif
 `)

@@ -12,7 +12,7 @@
 <dl class="pairs">
 <div><dt>Expected</dt><dd>${next.schedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().rule().map(number -> "rules#rule-" + number).orElse(null)}">${next.origin()}</a>@endif</dd></div>
 @if(next.expectation().isPresent())
-<div><dt>Grace</dt><dd>${next.grace()}, ${next.graceOrigin()}</dd></div>
+<div><dt>Grace period</dt><dd>${next.grace()}, ${next.graceOrigin()}</dd></div>
 @if(next.isRegular())
 <div><dt>Due</dt><dd>@template.local(time = next.due().expectedAt())</dd></div>
 @endif
@@ -21,18 +21,18 @@
 </dl>
 @if(subject.check().description().isPresent())
 !{var stated = subject.check().description().get();}
-<p class="note" data-key="description">A ping from <code>${stated.source()}</code> stated <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). A rule wins, and a ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> withdraws this.</p>
+<p class="note" data-key="description">A ping from <code>${stated.source()}</code> set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
 @endif
 <h2>Report a run</h2>
 @if(ping.isPresent())
-@template.copyable(base = frame.base(), text = ping.get(), what = "the line that reports a run")
-<p class="note">Put this line right after the command of the job.@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the id or date that the star stands for.@endif@if(ping.get().contains("%")) In a crontab, each <code>%</code> is special, so call it from a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
+@template.copyable(base = frame.base(), text = ping.get(), what = "the command that reports a run")
+<p class="note">Put this line right after the job's command.@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the run's ID or date, shown as * in the check's labels.@endif@if(ping.get().contains("%")) In a crontab, <code>%</code> is a special character, so put the line in a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
 @template.credentials(frame = frame)
 @else
 <p class="note">This check cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>
 @endif
 @if(!page.advice().isEmpty() || page.row().job().suggestedRule().isPresent())
-<h2>Settings that may help</h2>
+<h2>Suggested settings</h2>
 @endif
 @for(var advice : page.advice())
 !{var first = advice.checks().get(0);}
@@ -53,7 +53,7 @@
 </details>
 @endfor
 @if(page.row().job().suggestedRule().isPresent())
-<details class="extra" data-key="rule"><summary>${page.row().job().expectation().isPresent() ? "Too irregular to notice a missed run soon" : "Too few runs to notice a missed one"}: show the rule to write</summary>
+<details class="extra" data-key="rule"><summary>${page.row().job().expectation().isPresent() ? "Runs are too irregular to detect a missed run quickly" : "Too few runs to detect a missed run"}: show a suggested rule</summary>
 @template.copyable(base = "", text = page.row().job().suggestedRule().get(), what = "the rule with a schedule")
 </details>
 @endif

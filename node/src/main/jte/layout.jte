@@ -28,7 +28,7 @@
 <div class="standing">
 <a href="${frame.clusterLink()}" class="node" title="The node that served this page. Show the cluster."><span class="dot ${frame.mood()}"></span><span class="mono">${frame.node()}</span> <span class="muted">${frame.role()}</span></a>
 <label class="refresh" data-script hidden><input type="checkbox" id="refresh" autocomplete="off" checked> Auto-refresh</label>
-<button type="button" id="theme" class="quiet" data-script hidden aria-label="Switch between light and dark">◐</button>
+<button type="button" id="theme" class="quiet" data-script hidden aria-label="Switch between the light and dark themes">◐</button>
 </div>
 </div>
 <%-- Above jobs, a healthy cluster would be taken for healthy jobs. --%>
@@ -47,7 +47,7 @@
 <main id="main" tabindex="-1">
 ${content}
 </main>
-<p id="held" data-own hidden>The list has changed. Its rows stay in place while you point at it.</p>
+<p id="held" data-own hidden>The list has changed. Rows are not reordered while the pointer is over the list.</p>
 <p id="toast" role="status" aria-live="polite" data-own></p>
 <p id="heard" class="unseen" role="status" aria-live="polite" data-own></p>
 </body>

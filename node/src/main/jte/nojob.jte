@@ -8,9 +8,9 @@
 <div class="empty">
 <h1>No such job</h1>
 @if(name.isEmpty())
-<p>The address of a job has its name: <code>job?name=some_job</code></p>
+<p>A job URL must contain the job name: <code>job?name=some_job</code></p>
 @else
-<p>There is no job “${Format.label(name, 200)}” that you may see. A job appears with its first push or ping.</p>
+<p>There is no job “${Format.label(name, 200)}” that you have permission to view. A job appears after its first push or ping.</p>
 <p>If it was retired or deleted, the <a href="${Links.to("trash", "q", Links.jobTerm(name))}">trash</a> may still have it. You can also <a href="${Links.to("./", "q", Search.quoted(name))}">search for this name</a>, or look at its <a href="${Links.to("refused", "q", Links.jobTerm(name))}">refused pushes</a>.</p>
 @endif
 <p><a href="./">All jobs</a></p>

@@ -6,7 +6,7 @@
 !{var mayDelete = group.row().address().path().isPresent() && frame.mayDelete(group.row().key());}
 <section id="opened" class="opened" data-path="${mayDelete ? group.row().address().path().get() : null}">
 @if(group.lastFailure().isPresent())
-<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().map(failure -> failure.title().replace("Push refused", "The last push was refused")).orElse("An earlier push was refused")}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre>@if(!group.lastFailure().get().output().isEmpty())<pre class="reason">${group.lastFailure().get().output()}</pre>@endif</div>
+<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().map(failure -> failure.title().replace("Push rejected", "The last push was rejected")).orElse("An earlier push was rejected")}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre>@if(!group.lastFailure().get().output().isEmpty())<pre class="reason">${group.lastFailure().get().output()}</pre>@endif</div>
 @endif
 @if(group.missedRun().isPresent())
 <div class="notice warning"><strong>This group is overdue.</strong> A run was expected @template.time(frame = frame, time = group.missedRun().get()).</div>
@@ -23,7 +23,7 @@
 <div><dt>Series</dt><dd>${Format.count(group.row().size().series())}</dd></div>
 <div><dt>Size</dt><dd>${Format.bytes(group.row().size().bytes())}</dd></div>
 @if(group.rules().isSum())
-<div><dt>Sum</dt><dd>each push adds to the totals</dd></div>
+<div><dt>Aggregation</dt><dd>each push adds to the totals</dd></div>
 @endif
 <div><dt>${group.row().isExpired() ? "Push time expires" : "Expires"}</dt><dd>@if(group.rules().expiry().isPresent())@template.due(frame = frame, time = group.rules().expiry().get())@else never@endif</dd></div>
 </dl>
@@ -36,7 +36,7 @@
 @endfor
 </ul>
 @if(group.row().isExpired())
-<p class="empty">The metrics of this group have expired by a <a href="docs?page=docs/rules.md">rule</a>. The <a href="trash">trash</a> keeps them for up to a day.</p>
+<p class="empty">The metrics of this group have expired because of a <a href="docs?page=docs/rules.md">rule</a>. The <a href="trash">trash</a> keeps them for up to a day.</p>
 @elseif(group.families().isEmpty())
 <p class="empty">There are no metrics in this group.</p>
 @endif
@@ -44,10 +44,10 @@
 @template.family(frame = frame, family = family, group = group.row(), open = group.isSmall(), mayDelete = mayDelete)
 @endfor
 @if(group.hiddenFamilies() > 0)
-<p class="muted">${Format.count(group.hiddenFamilies(), "more metric")} not shown. <a href="${group.row().address().text()}">All of them, as text</a></p>
+<p class="muted">${Format.count(group.hiddenFamilies(), "more metric")} not shown. <a href="${group.row().address().text()}">View all metrics as text</a></p>
 @endif
 @if(mayDelete && !group.families().isEmpty())
-<details class="extra" data-key="/series" data-script hidden><summary>Delete series that match</summary>
+<details class="extra" data-key="/series" data-script hidden><summary>Delete matching series</summary>
 <form class="matching" data-delete-matching>
 <input type="text" name="match" required maxlength="10000" aria-label="PromQL selector of the series" placeholder="views_total{release=&quot;1.0&quot;}" autocomplete="off" autocapitalize="off" spellcheck="false">
 <button type="submit" class="danger">Delete…</button>
@@ -66,14 +66,14 @@
 <p>Add the values in a file to the totals:</p>
 @else
 <p>Replace the whole group with the contents of a file:</p>
-@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 -T metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that replaces the group")
+@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 -T metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the command that replaces the group")
 <p>Update only the metrics in the file:</p>
 @endif
-@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 --data-binary @metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that pushes to the group")
+@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 --data-binary @metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the command that pushes to the group")
 <p>Report the end of a run, with its exit code:</p>
-@template.copyable(base = frame.base(), text = frame.pingLine(group.row().address().path().get(), ""), what = "the line that reports a run")
+@template.copyable(base = frame.base(), text = frame.pingLine(group.row().address().path().get(), ""), what = "the command that reports a run")
 <p>Delete the group:</p>
-@template.copyable(base = frame.base(), text = frame.curl() + " -X DELETE " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that deletes the group")
+@template.copyable(base = frame.base(), text = frame.curl() + " -X DELETE " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the command that deletes the group")
 @template.credentials(frame = frame)
 @else
 <p class="muted">This group cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>

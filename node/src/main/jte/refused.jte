@@ -9,14 +9,14 @@
 @template.search(frame = frame, search = page.search())
 <div class="found"><p><strong>Refused pushes</strong>, the latest for each group and node</p></div>
 @if(!page.unreachable().isEmpty())
-<p class="missed" data-key="missing">The list lacks the pushes refused by ${String.join(" and ", page.unreachable())} (unreachable).</p>
+<p class="missed" data-key="missing">The list does not include pushes rejected by ${String.join(" and ", page.unreachable())} (unreachable).</p>
 @endif
 @if(page.rows().isEmpty())
-<div class="empty"><p>${page.search().isEmpty() ? "No pushes were refused." : "No refused pushes match."}</p></div>
+<div class="empty"><p>${page.search().isEmpty() ? "No pushes were rejected." : "No refused pushes match."}</p></div>
 @else
 <table class="list refused" data-key="refused">
 <caption class="unseen">Refused pushes</caption>
-<thead><tr><th scope="col">Group and reason</th><th scope="col">When</th><th scope="col">From</th><th scope="col">Node</th><th scope="col" class="n">Status</th><th scope="col" class="n">Times</th></tr></thead>
+<thead><tr><th scope="col">Group and reason</th><th scope="col">When</th><th scope="col">From</th><th scope="col">Node</th><th scope="col" class="n">Status</th><th scope="col" class="n">Count</th></tr></thead>
 <tbody>
 @for(var push : page.rows())
 <tr data-key="${RefusedPage.id(push)}">
@@ -25,12 +25,12 @@
 <td data-label="From">${push.source()}</td>
 <td data-label="Node">${push.node()}</td>
 <td data-label="Status" class="n">${push.status()}</td>
-<td data-label="Times" class="n">${Format.count(push.count())}</td>
+<td data-label="Count" class="n">${Format.count(push.count())}</td>
 </tr>
 @endfor
 </tbody>
 </table>
 @template.paging(paging = page.paging(), address = Links.to("refused", "q", page.search()))
 @endif
-<p class="note">Each node keeps its latest refusals until it restarts.</p>
+<p class="note">Each node keeps a list of its most recently rejected pushes until it restarts.</p>
 `)

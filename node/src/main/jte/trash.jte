@@ -18,7 +18,7 @@
 @else
 <table class="list trash" data-key="trash">
 <caption class="unseen">Deletions</caption>
-<thead><tr><th scope="col">Groups</th><th scope="col">Deleted</th><th scope="col" class="n">Deletion id</th><th class="act"><span class="unseen">Actions</span></th></tr></thead>
+<thead><tr><th scope="col">Groups</th><th scope="col">Deleted</th><th scope="col" class="n">Deletion ID</th><th class="act"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var row : page.rows())
 <tr data-key="${row.id()}">
@@ -37,7 +37,7 @@
 @endif
 </th>
 <td>@template.time(frame = frame, time = row.time())</td>
-<td data-label="Id" class="n">${row.id()}</td>
+<td data-label="ID" class="n">${row.id()}</td>
 <td class="act">@if(row.restorable() > 0)<button type="button" data-script hidden data-restore="${page.restoring(Long.toString(row.id()))}">Restore ${row.series() > 0 ? Format.count(row.series()) + " series" : Format.count(row.restorable(), "group")}</button>@endif</td>
 </tr>
 @endfor
@@ -45,5 +45,5 @@
 </table>
 @template.paging(paging = page.paging(), address = Links.to("trash", "q", page.search()))
 @endif
-<p class="note">Deleted and expired groups and deleted series stay here for 24 hours, as long as there is room. Groups come back with their old push times. In a shell: <code>quorumgate group restore</code>.</p>
+<p class="note">Deleted and expired groups and deleted series stay here for 24 hours, unless the trash runs out of space. Restored groups keep their original push times. On the command line: <code>quorumgate group restore</code>.</p>
 `)

@@ -31,10 +31,10 @@ async function fetched(address, known) {
   });
   if (answer.status === 304) return null;
   if (!(answer.headers.get("Content-Type") || "").startsWith("text/html")) {
-    throw new Error(answer.status === 401 ? "A password is needed: reload the page." : `The node answers ${answer.status}.`);
+    throw new Error(answer.status === 401 ? "Authentication required: reload the page." : `The node returned ${answer.status}.`);
   }
   const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-  if (!page.body.dataset.now) throw new Error(`A proxy answers in place of the node (${answer.status}).`);
+  if (!page.body.dataset.now) throw new Error(`A proxy responded instead of the node (${answer.status}).`);
   localize(page);
   return { page, tag: answer.headers.get("ETag") };
 }
@@ -124,7 +124,7 @@ function showLost(failure) {
 }
 
 const words = (failure) =>
-  failure.name === "TimeoutError" ? `It took longer than ${PATIENCE_MS / 1000} s.` :
+  failure.name === "TimeoutError" ? `The request took longer than ${PATIENCE_MS / 1000} s.` :
   failure instanceof TypeError ? "The node cannot be reached." : String(failure.message);
 
 // ---- Refreshing by itself
@@ -317,10 +317,10 @@ async function change(method, address, done) {
     throw new Error(`Not ${done}: the cluster has no leader right now. Try again.`);
   }
   const answer = await fetch(at(address), { method, signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) }).catch(() => {
-    throw new Error(`No response. They may or may not have been ${done}; check the page before you try again.`);
+    throw new Error(`No response. The data may or may not have been ${done}; check the page before you try again.`);
   });
   const body = await answer.json().catch(() => ({}));
-  if (!answer.ok) throw Object.assign(new Error(body.detail || `The node refused it (${answer.status}).`), { matching: body.matching });
+  if (!answer.ok) throw Object.assign(new Error(body.detail || `The node rejected the request (${answer.status}).`), { matching: body.matching });
   await refresh(true);
   return body;
 }
@@ -331,7 +331,7 @@ const groupsAndSeries = (ofGroups, ofSeries) =>
   [ofGroups || !ofSeries ? groups(ofGroups) : "", ofSeries ? series(ofSeries) : ""].filter(Boolean).join(" and ");
 const shownText = (element) => element.textContent.replace(/\s+/g, " ").trim();
 const undo = ({ deleted, not_restorable: lost = 0 }, counted = groups) => [
-  lost ? ` The trash had no room for ${counted(lost)}.` : "",
+  lost ? ` The trash had no space for ${counted(lost)}.` : "",
   lost < deleted ? Object.assign(document.createElement("a"), { href: "trash", textContent: "Undo…" }) : "",
 ];
 const searchIn = (address) => new URL(at(address)).searchParams.get("search");
@@ -340,7 +340,7 @@ function deleteOne(button) {
   const row = button.closest("tr.group, .title");
   const address = `api/v2/groups${button.dataset.delete}`;
   const subject = shownText(row.querySelector(".labels"));
-  const text = "Its metrics disappear from the next scrape. The group returns if the job pushes again.";
+  const text = "Its metrics disappear from the next scrape. The group is recreated if the job pushes again.";
   confirmed(() => ({ action: "Delete this group", subject, text }), async () => {
     const result = await change("DELETE", address, "deleted");
     close(row.dataset.key);
@@ -354,7 +354,7 @@ function deleteAll(button) {
   const question = () => ({
     action: `Delete ${groups(count)}`,
     subject: searchIn(address) || "All groups of this gateway",
-    text: "All groups that match are deleted at once. If their number has changed meanwhile, nothing is deleted.",
+    text: "All groups that match are deleted at once. If the number of matches has changed in the meantime, nothing is deleted.",
     count,
   });
   confirmed(question, async () => {
@@ -373,7 +373,7 @@ async function retire(button) {
   const parameters = new URL(at(address)).searchParams;
   const what = parameters.has("check") ? "check" : "job";
   const subject = parameters.get("check") ?? parameters.get("job");
-  const text = "Its groups, runs and settings move to the trash, and its alerts end. It returns if it reports again, and stays if a rule expects it.";
+  const text = "Its groups, runs and settings move to the trash, and its alerts resolve. It reappears if it reports another run, and remains listed if a rule expects it.";
   // One check can stand for many groups. If the dry run fails, the real request shows why.
   const { matching = 0, warnings: foreseen = [] } = await fetch(at(`${address}&dry_run=true`), { method: "POST", signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) })
     .then((answer) => answer.json())
@@ -393,7 +393,7 @@ function undoButton(deletion) {
   return button;
 }
 
-const SERIES_RETURN = "The rest of the group stays. A series returns if it is pushed again, and a total then starts from zero.";
+const SERIES_RETURN = "The rest of the group is kept. A series is recreated if it is pushed again, and a total then starts from zero.";
 const seriesAddress = (part, match) => `api/v2/series${part.closest(".opened").dataset.path}?match=${encodeURIComponent(match)}`;
 
 async function deleteSeries(address) {
@@ -418,7 +418,7 @@ async function deleteMatchingSeries(form) {
   const address = seriesAddress(form, subject);
   let { matching: count } = await change("DELETE", `${address}&dry_run=true`, "deleted");
   if (count === 0) return showToast("No series of this group match.");
-  const text = `${SERIES_RETURN} If their number has changed meanwhile, nothing is deleted.`;
+  const text = `${SERIES_RETURN} If the number of matches has changed in the meantime, nothing is deleted.`;
   confirmed(() => ({ action: `Delete ${series(count)}`, subject, text, count }), () =>
     deleteSeries(`${address}&expected_count=${count}`).catch((failure) => {
       count = failure.matching ?? count;

@@ -21,7 +21,7 @@ final class HealthRoutes {
     private static final long SLOWNESS_MILLIS_MAX = 2500;
 
     private static final Optional<String> NOT_CURRENT =
-            Optional.of("no majority has confirmed within " + TIMEOUT_MILLIS + " ms that this node is current");
+            Optional.of("no majority has confirmed within " + TIMEOUT_MILLIS + " ms that this node is up to date");
 
     /** A read that a majority has confirmed. */
     private record Read(long begunNanos, long tookNanos) {}
@@ -103,9 +103,10 @@ final class HealthRoutes {
     private CompletableFuture<Optional<String>> notLeaderBecause() {
         return confirmsLeadership
                 .get()
-                .thenApply(leads -> leads ? Optional.<String>empty() : Optional.of("this node does not lead"))
+                .thenApply(leads -> leads ? Optional.<String>empty() : Optional.of("this node is not the leader"))
                 .completeOnTimeout(
-                        Optional.of("no majority has confirmed within " + TIMEOUT_MILLIS + " ms that this node leads"),
+                        Optional.of("no majority has confirmed within " + TIMEOUT_MILLIS
+                                + " ms that this node is the leader"),
                         TIMEOUT_MILLIS,
                         TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Optional.of(reason(failure)));

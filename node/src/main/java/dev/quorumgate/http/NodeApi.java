@@ -86,7 +86,7 @@ public final class NodeApi {
         this.reads = new LinearizableReads(
                 node.reader(),
                 node.readMemory(),
-                new SendingSlots(ServerLimits.API_READS_MAX, SendingSlots.SLOW_AFTER, "answers of the query API"));
+                new SendingSlots(ServerLimits.API_READS_MAX, SendingSlots.SLOW_AFTER, "query API responses"));
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
         this.admission = new Admission(webConfig::state, node.metrics());
     }

@@ -225,7 +225,7 @@ class RoutesTest extends SharedServer {
 
         Reply reply = server.get("/-/ready");
 
-        assertRefusal(reply, "no majority has confirmed within 1000 ms that this node is current\n");
+        assertRefusal(reply, "no majority has confirmed within 1000 ms that this node is up to date\n");
         server.log.release();
     }
 
@@ -254,13 +254,14 @@ class RoutesTest extends SharedServer {
         assertThat(server.get("/-/leader").text()).isEqualTo("OK");
 
         server.leadership = () -> CompletableFuture.completedFuture(false);
-        assertRefusal(server.get("/-/leader"), "this node does not lead\n");
+        assertRefusal(server.get("/-/leader"), "this node is not the leader\n");
 
         server.leadership = () -> CompletableFuture.failedFuture(new ReadUnavailableException("n2 does not answer"));
         assertRefusal(server.get("/-/leader"), "n2 does not answer\n");
 
         server.leadership = CompletableFuture::new;
-        assertRefusal(server.get("/-/leader"), "no majority has confirmed within 1000 ms that this node leads\n");
+        assertRefusal(
+                server.get("/-/leader"), "no majority has confirmed within 1000 ms that this node is the leader\n");
     }
 
     @ParameterizedTest(name = "{0}")

@@ -67,7 +67,7 @@ public final class AlarmBoard {
             logger.atInfo()
                     .addKeyValue("alarm", kind)
                     .addKeyValue("member", member)
-                    .log("the cause of an alarm is gone");
+                    .log("alarm cleared");
         }
     }
 

@@ -32,7 +32,7 @@ public final class DiskWatch implements Closeable {
     private static final long RELAXED_MILLIS = 1000;
 
     private static final long PLENTY_BYTES = 4L << 30;
-    private static final String REMEDY = "free some space, give it a larger disk, or set a smaller --storage.reserve";
+    private static final String REMEDY = "free some space, use a larger disk, or set a smaller --storage.reserve";
 
     /**
      * Enough time for the leader to learn about it and to refuse pushes, so that no node stops unnecessarily. A new leader
@@ -147,7 +147,7 @@ public final class DiskWatch implements Closeable {
             }
             if (isBlind && Files.notExists(latest.folder) && !isStopping) {
                 isStopping = true;
-                owner.end("the data folder '" + latest.folder + "' was deleted while this node was running");
+                owner.end("the data directory '" + latest.folder + "' was deleted while this node was running");
             }
             isBlind = true;
             return; // the users of the disk will detect it
@@ -175,7 +175,7 @@ public final class DiskWatch implements Closeable {
                 logger.atWarn()
                         .addKeyValue("free", ByteCount.text(now.freeBytes()))
                         .addKeyValue("reserve", ByteCount.text(now.reserveBytes()))
-                        .log("there is little room left for '{}'; the log is kept as short as it can be", room.folder);
+                        .log("disk space is low for '{}'; the Raft log is kept as short as possible", room.folder);
             }
             if (looksShort % CHECKS_UNTIL_AGAIN == CHECKS_WHEN_SHORT) {
                 owner.shortenLog();
@@ -191,7 +191,8 @@ public final class DiskWatch implements Closeable {
             board.raise(
                     Alarm.Kind.NOSPACE,
                     self,
-                    tooLittle(now) + "; " + REMEDY + ". Pushes are refused while too few members have room");
+                    tooLittle(now) + "; " + REMEDY
+                            + ". Pushes are rejected while too few members have free disk space");
         } else if (hasLessThan(3, 2, now.disk)) {
             looksWithRoom = 0; // otherwise the alarm would flap
         } else if (++looksWithRoom >= CHECKS_WITH_ROOM) {
@@ -244,6 +245,6 @@ public final class DiskWatch implements Closeable {
 
     private static String tooLittle(Room room) {
         return ByteCount.text(room.disk.freeBytes()) + " are free on the disk of '" + room.folder + "', "
-                + ByteCount.text(room.disk.reserveBytes()) + " are to be kept free (--storage.reserve)";
+                + ByteCount.text(room.disk.reserveBytes()) + " must stay free (--storage.reserve)";
     }
 }

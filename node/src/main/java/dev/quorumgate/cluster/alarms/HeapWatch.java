@@ -330,9 +330,8 @@ public final class HeapWatch implements Closeable {
                 Alarm.Kind.NOMEMORY,
                 self,
                 ByteCount.text(used) + " of " + ByteCount.text(maxBytes)
-                        + " of its heap are in use, and pushes are refused until that is below "
-                        + ByteCount.text(roomyBytes)
-                        + "; it holds about this: " + contents.describe() + "; "
+                        + " of its heap are in use, and pushes are rejected until usage is below "
+                        + ByteCount.text(roomyBytes) + "; estimated usage: " + contents.describe() + "; "
                         + (contents.groupsMatter() ? "delete groups or series, or " : "")
                         + "give all members more memory (" + Alarm.HEAP_SETTING + ")");
     }

@@ -20,8 +20,8 @@ public final class LeaderWatch {
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
     private static final int TIMEOUT_ELECTIONS = 5;
 
-    private static final String TWO_LEADERS = "this node leads, and so does another member, so they may store different"
-            + " pushes; stop the leader that has lost the list of members, and replace it: quorumgate member replace";
+    private static final String TWO_LEADERS =
+            "this node and another member are both leaders, so they may store different pushes; stop the leader that has lost the member list, and replace it: quorumgate member replace";
 
     private final NodeId self;
     private final AlarmBoard board;
@@ -100,8 +100,7 @@ public final class LeaderWatch {
         String detail = isMajorityRunning
                 ? "this node has no leader, although a majority of the voters is running; check disk space and latency, the"
                         + " logs, and the network between the nodes"
-                : "this node has no leader, and reaches no majority of the voters; start the missing members, or check the"
-                        + " network between the nodes";
+                : "this node has no leader, and cannot reach a majority of the voters; start the missing members, or check the network between the nodes";
         board.raise(Alarm.Kind.NO_LEADER, self.name(), detail);
         unhealthyBecause = isMajorityRunning ? Optional.of(detail) : Optional.empty();
     }

@@ -51,9 +51,8 @@ public final class SyncWatch implements Closeable {
             board.raise(
                     Alarm.Kind.SLOW_DISK,
                     self,
-                    "its disk takes " + median.toMillis()
-                            + " ms to confirm half of the writes of the log; see what else"
-                            + " uses it, or give this node a faster one. Pushes wait for it only if most disks are slow");
+                    "its median disk sync latency for the Raft log is " + median.toMillis()
+                            + " ms; check what else uses the disk, or give this node a faster one. Pushes are delayed only if most members have slow disks");
         } else if (median.compareTo(FINE) < 0) {
             board.clear(Alarm.Kind.SLOW_DISK, self);
         }

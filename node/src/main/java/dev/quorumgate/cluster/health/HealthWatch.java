@@ -107,7 +107,7 @@ public final class HealthWatch implements Closeable {
         return diskWait.compareTo(WRITE_MAX) < 0
                 ? Optional.empty()
                 : Optional.of(Impairment.forwardingPushes(
-                        "its disk takes " + diskWait.toSeconds() + " s or more to confirm a write"));
+                        "its disk takes " + diskWait.toSeconds() + " s or more to sync a write"));
     }
 
     private Optional<Impairment> ownFault(RaftProgress progress, Duration applyWait) {
@@ -134,14 +134,14 @@ public final class HealthWatch implements Closeable {
                     self,
                     now.cause().orElseThrow()
                             + (now.isAside()
-                                    ? "; it has stepped aside, and returns by itself when the cause ends"
-                                    : "; it stays in service, because stepping aside could make things worse"));
+                                    ? "; it has taken itself out of service, and returns automatically when the cause is resolved"
+                                    : "; it stays in service, because taking it out of service could make things worse"));
         } else {
             board.clear(Alarm.Kind.IMPAIRED, self);
         }
         if (wasAside != now.isAside()) {
             wasAside = now.isAside();
-            now.asideBecause().ifPresentOrElse(logger::warn, () -> logger.info("this node takes part again"));
+            now.asideBecause().ifPresentOrElse(logger::warn, () -> logger.info("this node is back in service"));
         }
     }
 

@@ -50,10 +50,8 @@ final class ClockWatch {
                     Alarm.Kind.CLOCK_SKEW,
                     member,
                     "its clock is " + seconds(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
-                            + " that of "
-                            + self
-                            + ", which leads; pushes are stamped by the leader's, so see which one is right, and have"
-                            + " all set by NTP");
+                            + " the clock of the leader, " + self
+                            + "; push timestamps come from the leader, so check which clock is right, and synchronize all nodes with NTP");
         } else if (row <= -TIMES) {
             board.clear(Alarm.Kind.CLOCK_SKEW, member);
         }
@@ -66,8 +64,7 @@ final class ClockWatch {
                     Alarm.Kind.CLOCK_SKEW,
                     self,
                     "cluster time is " + Quantities.shortText(ahead)
-                            + " ahead of its clock, so push times stand still and jobs do not become overdue. If the clock is"
-                            + " wrong, correct it. Otherwise wait for that long, or see 'quorumgate backup rewind --help'");
+                            + " ahead of its clock, so push times do not advance and jobs do not become overdue. If the clock is wrong, correct it. Otherwise wait until the clock catches up, or see 'quorumgate backup rewind --help'");
         } else {
             board.clear(Alarm.Kind.CLOCK_SKEW, self);
         }

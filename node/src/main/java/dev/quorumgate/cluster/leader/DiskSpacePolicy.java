@@ -25,7 +25,7 @@ final class DiskSpacePolicy {
     record Voter(String name, boolean full, boolean outOfMemory, boolean silent, Optional<NodeReport.Disk> disk) {
         private String description() {
             return disk.map(known -> name + " (" + ByteCount.text(known.freeBytes()) + " free, "
-                            + ByteCount.text(known.reserveBytes()) + " are to be kept free)")
+                            + ByteCount.text(known.reserveBytes()) + " must stay free)")
                     .orElse(name);
         }
     }
@@ -39,8 +39,8 @@ final class DiskSpacePolicy {
                 .toList();
         if (!outOfMemory.isEmpty()) {
             return Optional.of("the memory of " + String.join(", ", outOfMemory)
-                    + " is nearly full; delete groups or series, or give all members more (" + Alarm.HEAP_SETTING
-                    + "). Scrapes and deletions go on");
+                    + " is nearly full; delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING
+                    + "). Scrapes and deletions still work");
         }
         int majority = QuorumSafety.majorityOf(voters.size());
         long withRoom =
@@ -61,7 +61,7 @@ final class DiskSpacePolicy {
         }
         return Optional.of((full.size() == 1 ? "the disk of " : "the disks of ") + String.join(", ", full)
                 + (full.size() == 1 ? " is" : " are") + " nearly full"
-                + (silent.isEmpty() ? "" : ", and nothing is heard of " + String.join(", ", silent))
-                + "; free some space there. Scrapes and deletions go on");
+                + (silent.isEmpty() ? "" : ", and there is no response from " + String.join(", ", silent))
+                + "; free some space there. Scrapes and deletions still work");
     }
 }

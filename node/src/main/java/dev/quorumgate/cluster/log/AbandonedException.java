@@ -5,6 +5,6 @@ public final class AbandonedException extends NotAppendedException {
     private static final long serialVersionUID = 1L;
 
     public AbandonedException() {
-        super("the client closed its connection before the request could be put into the log");
+        super("the client closed its connection before the request could be appended to the Raft log");
     }
 }

@@ -82,7 +82,7 @@ public final class CommandSteps {
                 && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
             Outcome.Rejected refusal = new Outcome.Rejected(
                     rejected.cause(),
-                    rejected.reason() + "; before that, it was carried out for " + progress(),
+                    rejected.reason() + "; before that, it was applied to " + progress(),
                     rejected.position());
             return CompletableFuture.completedFuture(
                     soFar instanceof Outcome.SeriesChanged changed ? new Outcome.Stopped(changed, refusal) : refusal);
@@ -126,8 +126,8 @@ public final class CommandSteps {
             return cause;
         }
         return new OutcomeUnknownException((itemCount == 0 && !(command instanceof Command.RestoreSeries)
-                        ? "it has begun, and the cluster completes it by itself as soon as it can: "
-                        : "it was carried out for at least " + progress() + "; send it again for the others: ")
+                        ? "the operation has started, and the cluster will complete it automatically as soon as possible: "
+                        : "it was applied to at least " + progress() + "; send it again for the others: ")
                 + cause.getMessage());
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record Alarm(Kind kind, String member, Instant since, String detail) {
     /** Where operators give a node more memory, for messages. */
-    public static final String HEAP_SETTING = "the memory limit of the container, or else -Xmx in QUORUMGATE_JAVA_OPTS";
+    public static final String HEAP_SETTING = "the container memory limit, or -Xmx in QUORUMGATE_JAVA_OPTS";
 
     /** The kinds of problems. */
     public enum Kind {

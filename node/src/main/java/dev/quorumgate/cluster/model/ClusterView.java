@@ -65,7 +65,7 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
                                 member.id(),
                                 Optional.ofNullable(report),
                                 failure == null
-                                        ? "it does not answer"
+                                        ? "it does not respond"
                                         : String.valueOf(Futures.cause(failure).getMessage()))))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))

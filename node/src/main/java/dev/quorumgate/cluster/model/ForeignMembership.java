@@ -52,7 +52,7 @@ public final class ForeignMembership {
         latest.set(new Request(clusterId, nanoTime.getAsLong()));
         first.countDown();
         if (isNew) {
-            logger.error("this node takes no pushes: {}", describe(clusterId));
+            logger.error("this node is rejecting pushes: {}", describe(clusterId));
         }
     }
 
@@ -72,16 +72,16 @@ public final class ForeignMembership {
             return Optional.of(describe(request.clusterId));
         }
         if (latest.compareAndSet(request, null)) {
-            logger.info("this node takes pushes again: cluster {} does not ask for it any more", request.clusterId);
+            logger.info(
+                    "this node accepts pushes again: cluster {} no longer contacts it as a member", request.clusterId);
         }
         return Optional.empty();
     }
 
     private String describe(String clusterId) {
         return "cluster " + clusterId + " has this node, " + self.name()
-                + ", as a member, but its data folder belongs to"
-                + " a new cluster of its own. Start it with its old data folder. If that is lost, "
+                + ", as a member, but its data directory belongs to a new cluster of its own. Start it with its old data directory. If that is lost, "
                 + Rejoining.steps(self.name() + " " + self) + ". If cluster " + clusterId
-                + " is given up, stop its other members";
+                + " is no longer needed, stop its other members";
     }
 }

@@ -35,9 +35,9 @@ public record HeapPlan(long heapBytes) {
         /** Request lines and headers beyond their usual size. */
         HEADERS("long headers", 1, NO_CAP),
         /** Pushes from their turn until their response. */
-        PUSHES("pushes under way", 3, NO_CAP),
+        PUSHES("pushes in flight", 3, NO_CAP),
         /** Bodies that have not arrived completely. */
-        BODIES("arriving bodies", 4, NO_CAP),
+        BODIES("incoming request bodies", 4, NO_CAP),
         /** Bodies while they are parsed. */
         PARSING("parsers", 4, NO_CAP),
         /** Encoded commands that wait for the log. */
@@ -50,7 +50,7 @@ public record HeapPlan(long heapBytes) {
         SENDERS("OTLP senders", 5, NO_CAP),
         KEYS("idempotency keys", 2, (long) IdempotencyKeys.KEYS_MAX * KEY_BYTES),
         /** Rendered blocks of scrapes. */
-        SCRAPE_CACHE("the cache of scrapes", 8, NO_CAP),
+        SCRAPE_CACHE("the scrape cache", 8, NO_CAP),
         /** Replaced groups that unfinished responses still hold. */
         OLD_VIEWS("slow responses", 4, NO_CAP);
 

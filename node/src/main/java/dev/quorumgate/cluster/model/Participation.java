@@ -45,7 +45,9 @@ public record Participation(
 
     /** Why this node is not ready and refuses reads; empty unless it has stepped aside. */
     public Optional<String> asideBecause() {
-        return isAside ? cause().map(cause -> "this node has stepped aside, because " + cause) : Optional.empty();
+        return isAside
+                ? cause().map(cause -> "this node has taken itself out of service, because " + cause)
+                : Optional.empty();
     }
 
     /** A quick refusal lets a load balancer repeat the push on another node, which a timeout would not. */

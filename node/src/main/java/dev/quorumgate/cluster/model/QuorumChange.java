@@ -47,11 +47,11 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
     /** A hint for the operator about a safe change. */
     public Optional<String> note() {
         if (before.voters() == 1 && after.voters() == 2) {
-            return Optional.of("from now on losing either voter stops the cluster; go on to three");
+            return Optional.of("from now on losing either voter stops the cluster; add a third voter");
         }
         if (after.voters() > before.voters() && after.voters() % 2 == 0) {
             return Optional.of(after.voters() + " voters tolerate no more failures than " + before.voters()
-                    + "; go on to " + (after.voters() + 1));
+                    + "; increase the number of voters to " + (after.voters() + 1));
         }
         return Optional.empty();
     }

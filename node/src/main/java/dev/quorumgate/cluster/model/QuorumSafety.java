@@ -38,7 +38,9 @@ public record QuorumSafety(int voters, int majority, int healthy, int full, int 
         String counts = voters + (voters == 1 ? " voter, " : " voters, ") + healthy + " healthy: ";
         if (tolerance < 0) {
             return counts
-                    + (hasMajority() ? "too few have disk space for pushes" : "no majority, nothing can be stored");
+                    + (hasMajority()
+                            ? "too few members have disk space for pushes"
+                            : "no majority, nothing can be stored");
         }
         return counts + (tolerance == 0 ? "the next failure stops the cluster" : tolerance + " more may fail");
     }

@@ -85,9 +85,9 @@ public final class BootstrapHandshake {
     synchronized void remember(GreetReply answer) throws IOException {
         String known = own.knownMembers().get(answer.getNodeId());
         if (known != null && !known.equals(answer.getIncarnation())) {
-            throw new IOException("member '" + answer.getNodeId() + "' has another data folder ("
-                    + answer.getIncarnation() + ") than this node knows it by (" + known
-                    + "): it has lost its data. Put its old data folder back, or replace it: quorumgate member replace "
+            throw new IOException("member '" + answer.getNodeId() + "' has a different data directory ("
+                    + answer.getIncarnation() + ") than the one this node has recorded for it (" + known
+                    + "): it has lost its data. Put its old data directory back, or replace it: quorumgate member replace "
                     + answer.getNodeId());
         }
         own.rememberMember(answer.getNodeId(), answer.getIncarnation());

@@ -58,7 +58,7 @@ public final class ClusterSearch {
             if (awaited.isEmpty()) {
                 return false;
             }
-            String waiting = "the first start waits for " + String.join(" and ", awaited);
+            String waiting = "bootstrap is waiting for " + String.join(" and ", awaited);
             if (!waiting.equals(reported)) {
                 progress.accept(waiting);
                 reported = waiting;
@@ -70,14 +70,14 @@ public final class ClusterSearch {
     private static String disagreement(GreetReply answer) {
         return switch (answer.getVerdict()) {
             case OTHER_INCARNATION ->
-                "it knows this node by another data folder; if this cluster has never worked, empty all data folders";
-            case OTHER_NODE -> "it has the name of this node";
+                "it has recorded a different data directory for this node; if this cluster has never worked, empty all data directories";
+            case OTHER_NODE -> "it has the same name as this node";
             default ->
                 answer.getInitialMembers().isEmpty()
-                        ? "it waits to join a cluster"
-                        : "it has another --backup.restore-from, or another list of members: "
+                        ? "it is waiting to join a cluster"
+                        : "it has a different --backup.restore-from, or a different member list: "
                                 + answer.getInitialMembers()
-                                + "; a node that has restored a wrong file needs an empty data folder";
+                                + "; a node that has restored a wrong file needs an empty data directory";
         };
     }
 }

@@ -52,7 +52,7 @@ final class DigestStream {
                     return part.hasNext();
                 } catch (StatusRuntimeException e) {
                     throw new UncheckedIOException(new IOException(
-                            "the connection broke while hashes of groups were sent: " + e.getMessage(), e));
+                            "the connection broke while group hashes were being sent: " + e.getMessage(), e));
                 }
             }
 

@@ -64,7 +64,7 @@ public final class FirstStart {
             }
             String waiting = silent.keySet().stream()
                             .map(Member::name)
-                            .collect(Collectors.joining(", ", "the first start waits for ", " to answer"))
+                            .collect(Collectors.joining(", ", "bootstrap is waiting for ", " to respond"))
                     + silent.entrySet().stream()
                             .map(each -> each.getKey().adminAddress() + " (" + each.getValue() + ")")
                             .collect(Collectors.joining(" and ", " at ", ""));
@@ -177,27 +177,27 @@ public final class FirstStart {
         switch (answer.getVerdict()) {
             case WELCOME -> {
                 if (!answer.getNodeId().equals(asked.name())) {
-                    throw new IOException("member '" + asked.name() + "' is said to be at " + asked.adminAddress()
-                            + ", but '" + answer.getNodeId() + "' answers there; correct --cluster.initial-members");
+                    throw new IOException("member '" + asked.name() + "' is configured at " + asked.adminAddress()
+                            + ", but '" + answer.getNodeId() + "' responds there; correct --cluster.initial-members");
                 }
             }
             case OTHER_MEMBERS -> throw new IOException(otherCluster(asked, answer));
             case OTHER_NODE ->
-                throw new IOException("the node at " + asked.adminAddress() + " calls itself '" + self
-                        + "' as well; each member needs its own --cluster.node-id and address");
+                throw new IOException("the node at " + asked.adminAddress() + " is also named '" + self
+                        + "'; each member needs its own --cluster.node-id and address");
             case OTHER_INCARNATION ->
-                throw new IOException((answer.getIncarnation().isEmpty()
-                                ? "'" + asked.name() + "' at " + asked.adminAddress()
-                                        + " belongs to a cluster that began without this data folder"
-                                : "member '" + self + "' is known to '" + asked.name() + "' by another data folder ("
-                                        + answer.getIncarnation() + ")")
-                        + ". A member that lost its data must not vote again under its old name. Put the old data folder back,"
-                        + " or have it replaced: " + Rejoining.steps(self, asked.adminAddress())
-                        + ". If that is the address of another cluster, correct --cluster.initial-members. If this cluster has"
-                        + " never worked, empty the data folders of all members");
+                throw new IOException(
+                        (answer.getIncarnation().isEmpty()
+                                        ? "'" + asked.name() + "' at " + asked.adminAddress()
+                                                + " belongs to a cluster that was bootstrapped without this data directory"
+                                        : "member '" + self + "' is known to '" + asked.name()
+                                                + "' with a different data directory (" + answer.getIncarnation() + ")")
+                                + ". A member that lost its data must not vote again under its old name. Put the old data directory back, or replace the member: "
+                                + Rejoining.steps(self, asked.adminAddress())
+                                + ". If that is the address of another cluster, correct --cluster.initial-members. If this cluster has never worked, empty the data directories of all members");
             case VERDICT_UNSPECIFIED, UNRECOGNIZED ->
                 throw new IOException("'" + asked.name() + "' at " + asked.adminAddress()
-                        + " answers in a way that this node does not know; do all members run the same version?");
+                        + " sent a response that this node does not recognize; do all members run the same version?");
         }
     }
 
@@ -210,14 +210,12 @@ public final class FirstStart {
         String there = "'" + answer.getNodeId() + "' at " + asked.adminAddress();
         if (answer.getInitialMembers().equals(members.canonical())) {
             return there
-                    + " belongs to another cluster of the same members: the data folder of one of the two nodes was made"
-                    + " from a backup, or by 'recover apply', and that of the other one was not, or from another file. Restore"
-                    + " the same file for all members, or give --backup.restore-from to all";
+                    + " belongs to another cluster with the same members: the data directory of one of the two nodes was created from a backup or by 'recover apply', and the other was not, or was created from a different file. Restore the same file for all members, or set --backup.restore-from on all of them";
         }
         return "member lists differ: this node has '" + members.canonical() + "', " + there + " has '"
                 + answer.getInitialMembers()
-                + "'; start all members with the same --cluster.initial-members. If that node is in a running cluster that"
-                + " this one is to join, add --cluster.join=" + asked.adminAddress() + " to the flags of this node";
+                + "'; start all members with the same --cluster.initial-members. If that node is in a running cluster that this one should join, add --cluster.join="
+                + asked.adminAddress() + " to the flags of this node";
     }
 
     private List<Member> others() {

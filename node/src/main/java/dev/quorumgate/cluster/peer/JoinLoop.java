@@ -94,7 +94,7 @@ public final class JoinLoop {
     private void ask(boolean ready, Consumer<String> progress) throws IOException, InterruptedException {
         List<String> failures = new ArrayList<>();
         Optional<JoinReply> reply = askAll(ready, failures::add);
-        String state = "waits for a member of the cluster to answer at " + String.join(" or ", failures);
+        String state = "is waiting for a cluster member to respond at " + String.join(" or ", failures);
         if (reply.isPresent() && reply.get().hasWaiting()) {
             JoinReply.Waiting waiting = reply.get().getWaiting();
             if (own.clusterId().isEmpty()) {
@@ -102,9 +102,9 @@ public final class JoinLoop {
             }
             learned.clear();
             waiting.getMembersList().forEach(member -> learned.add(member.getAdminAddress()));
-            state = "waits to be added: " + waiting.getNextStep();
+            state = "is waiting to be added: " + waiting.getNextStep();
         } else if (reply.isPresent()) {
-            state = "is being added, and catches up";
+            state = "is being added and is catching up";
         }
         if (!state.equals(reported)) {
             reported = state;
@@ -128,7 +128,7 @@ public final class JoinLoop {
                 if (reply.hasWaiting() || reply.hasMemberSince()) {
                     return Optional.of(reply);
                 }
-                failures.accept(address + " (it knows no leader)");
+                failures.accept(address + " (it has no known leader)");
             } catch (ExecutionException e) {
                 // This member does not answer or knows no leader. Another one may.
                 failures.accept(address + " (" + CallFailure.explain(e) + ")");

@@ -293,7 +293,7 @@ public final class PeerClient implements PeerLink {
         });
         Futures.whenDone(reply, (answer, failure) -> {
             if (reply.isCancelled()) {
-                call.cancel("the caller has given up", failure);
+                call.cancel("the caller canceled the request", failure);
             }
         });
     }
@@ -301,7 +301,7 @@ public final class PeerClient implements PeerLink {
     /** After a refused connection, the leader certainly does not have the batch. After any other failure it may have it. */
     private static ProposeResult failed(Member member, @Nullable Throwable failure) {
         Status status = failure == null ? Status.UNKNOWN : Status.fromThrowable(failure);
-        String reason = member.name() + " did not answer: " + status.getCode()
+        String reason = member.name() + " did not respond: " + status.getCode()
                 + (status.getDescription() == null ? "" : " " + status.getDescription());
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
             return new ProposeResult.Unreadable(reason + "; give all nodes the same --push.max-body-size");
@@ -318,7 +318,7 @@ public final class PeerClient implements PeerLink {
             case UNKNOWN -> new ProposeResult.Unknown(reply.getUnknown());
             case UNREADABLE -> new ProposeResult.Unreadable(reply.getUnreadable());
             case NO_SPACE -> new ProposeResult.NoSpace(reply.getNoSpace());
-            case RESULT_NOT_SET -> new ProposeResult.Unknown("the leader's reply is of a kind this node does not know");
+            case RESULT_NOT_SET -> new ProposeResult.Unknown("the leader's response has an unknown type");
         };
     }
 
@@ -330,7 +330,7 @@ public final class PeerClient implements PeerLink {
                         reply.getUnconfirmed().getReason(),
                         List.copyOf(reply.getUnconfirmed().getSilentMembersList()));
             case RESULT_NOT_SET ->
-                new ReadIndexResult.Unconfirmed("the leader's reply is of a kind this node does not know", List.of());
+                new ReadIndexResult.Unconfirmed("the leader's response has an unknown type", List.of());
         };
     }
 }

@@ -115,7 +115,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                     .thenComposeAsync(
                             each -> call.isCancelled()
                                     ? CompletableFuture.completedFuture(
-                                            new ProposeResult.NotAppended("the caller has given up"))
+                                            new ProposeResult.NotAppended("the caller canceled the request"))
                                     : requests.propose(each, request.getMayHandOn() ? timeout : Duration.ZERO),
                             // if the caller gives up, this node also cancels a forwarded batch
                             Context.currentContextExecutor(proposing));
@@ -168,7 +168,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                     .ifPresent(id -> answer(
                             observer,
                             requests.isMember(id).orElse(null),
-                            new IllegalStateException("this node knows no configuration that is committed")));
+                            new IllegalStateException("this node has no committed configuration")));
         }
     }
 
@@ -216,13 +216,13 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         Optional<Iterator<GroupDigest>> digests = requests.digests(request.getIndex());
         if (digests.isEmpty()) {
             observer.onError(Status.FAILED_PRECONDITION
-                    .withDescription("this node does not keep what it had at log index " + request.getIndex())
+                    .withDescription("this node has not retained its state at log index " + request.getIndex())
                     .asRuntimeException());
             return;
         }
         if (!digesting.tryAcquire()) {
             observer.onError(Status.RESOURCE_EXHAUSTED
-                    .withDescription("others compare this node with the rest already; ask again")
+                    .withDescription("other consistency checks are already running on this node; try again")
                     .asRuntimeException());
             return;
         }
@@ -256,9 +256,9 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         observer.onError(Status.FAILED_PRECONDITION
                 .withDescription(
                         clusterId.get().isEmpty()
-                                ? "this node still waits at its first start"
+                                ? "this node is still waiting to bootstrap"
                                 : "this node belongs to cluster " + clusterId.get() + ", not " + callersCluster
-                                        + ", or still waits at its first start")
+                                        + ", or is still waiting to bootstrap")
                 .asRuntimeException());
         return true;
     }

@@ -92,21 +92,21 @@ final class ReturnCheck {
                 && !answer.getIncarnation().isEmpty();
         if (knowsAnotherFolder && (isSameId || isConfirmed)) {
             throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " knows member '" + self.node()
-                    + "' by another data folder (" + answer.getIncarnation() + ") than this one (" + self.incarnation()
-                    + "), which " + remedy(other));
+                    + "' by a different data directory (" + answer.getIncarnation() + ") than this one ("
+                    + self.incarnation() + "), which " + remedy(other));
         }
         boolean isOfTheSameMembers = answer.getInitialMembers().equals(self.initialMembers());
         if (isConfirmed && !isSameId && isOfTheSameMembers) {
             throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " belongs to cluster " + cluster
-                    + ", and this data folder to cluster " + self.clusterId() + " of the same members: it "
+                    + ", and this data directory to cluster " + self.clusterId() + " with the same members: it "
                     + remedy(other));
         }
     }
 
     private String remedy(Member other) {
-        return "was probably copied or restored from an earlier cluster. Put the data folder back that '" + self.node()
-                + "' had last, or have the member replaced: " + Rejoining.steps(self.node(), other.adminAddress())
-                + ". If it is '"
-                + other.name() + "' that has the wrong data folder, stop that node first";
+        return "was probably copied or restored from an earlier cluster. Put back the data directory that '"
+                + self.node() + "' last used, or replace the member: "
+                + Rejoining.steps(self.node(), other.adminAddress()) + ". If it is '" + other.name()
+                + "' that has the wrong data directory, stop that node first";
     }
 }

@@ -127,7 +127,7 @@ final class Housekeeping implements AutoCloseable {
         if (roundsOutside > ROUNDS_OUTSIDE_MAX) {
             removal.report(
                     NodeFaults.Fault.RAFT_STOPPED,
-                    "the members changed while this node was away, and it could not find out the result; start it again");
+                    "the membership changed while this node was offline, and it could not determine the new membership; start it again");
         }
     }
 
@@ -151,7 +151,7 @@ final class Housekeeping implements AutoCloseable {
                     .log(
                             isLed
                                     ? "leader or role changed"
-                                    : "there is no leader: pushes are held, then refused, until a majority is there");
+                                    : "there is no leader: pushes are held, then rejected, until quorum is restored");
             logged = Optional.of(now);
         }
     }

@@ -222,8 +222,8 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     public CompletableFuture<Member> confirmedLeader(Duration maxWait) {
         if (isJoining() && leader().isEmpty()) {
             // That says nothing about the cluster.
-            return CompletableFuture.failedFuture(
-                    new NodeException("this node waits to be added to a cluster and knows no leader; ask a member"));
+            return CompletableFuture.failedFuture(new NodeException(
+                    "this node is waiting to be added to a cluster and has no known leader; ask a member"));
         }
         long begun = System.nanoTime();
         return whenRunning(maxWait, reason -> new NoQuorumException(reason, 0, List.of()))
@@ -260,8 +260,8 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
             return CompletableFuture.completedFuture(
                     leads()
                             ? new ProposeResult.Unreadable(
-                                    "node " + self + ", which leads, cannot read it: " + e.getMessage())
-                            : new ProposeResult.NotAppended("node " + self + " does not lead"));
+                                    "the leader, " + self + ", cannot read it: " + e.getMessage())
+                            : new ProposeResult.NotAppended("node " + self + " is not the leader"));
         }
         return proposeHere(proposal);
     }

@@ -218,7 +218,7 @@ final class RatisStart {
     private void requireNoGap(RaftServer.Division division, GroupStateMachine stateMachine) throws IOException {
         long begin = division.getRaftLog().getStartIndex();
         if (begin > stateMachine.applied().get() + 1) {
-            throw new IOException("the log in '" + DataLayout.raft(settings.storage()) + "' begins at index " + begin
+            throw new IOException("the log in '" + DataLayout.raft(settings.storage()) + "' starts at index " + begin
                     + ", the newest snapshot ends at " + stateMachine.applied().get() + ". "
                     + DataLayout.SNAPSHOT_REMEDY);
         }

@@ -212,7 +212,7 @@ final class RunningRaft implements Closeable {
             return CompletableFuture.completedFuture(waitingNodes.join(request));
         }
         return leader.isEmpty() || request.getForwarded() || leader.get().id().equals(division.self())
-                ? CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"))
+                ? CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"))
                 : link.join(leader.get(), request.toBuilder().setForwarded(true).build(), RaftSettings.TRY_TIMEOUT);
     }
 

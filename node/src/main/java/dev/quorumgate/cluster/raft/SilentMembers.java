@@ -30,14 +30,13 @@ final class SilentMembers {
             String name = NodeId.of(follower.getPeerId()).name();
             if (follower.getSilenceMillis() < timeout.toMillis()) {
                 if (silent.remove(follower.getPeerId())) {
-                    logger.atInfo().addKeyValue("member", name).log("a member answers again");
+                    logger.atInfo().addKeyValue("member", name).log("a member is responding again");
                 }
             } else if (silent.add(follower.getPeerId())) {
                 logger.atWarn()
                         .addKeyValue("member", name)
                         .log(
-                                "a member does not answer; start it, or check its disk and the network. If its data is lost, run"
-                                        + " 'quorumgate member replace'");
+                                "a member does not respond; start it, or check its disk and the network. If its data is lost, run 'quorumgate member replace'");
             }
         }
     }

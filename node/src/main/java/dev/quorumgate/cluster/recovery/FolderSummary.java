@@ -87,7 +87,8 @@ public record FolderSummary(
     private static List<String> missing(DataFolder.Identity identity, OptionalLong term, LogPosition last) {
         List<String> missing = new ArrayList<>();
         if (!identity.founded()) {
-            missing.add("its node has never taken part with this folder, which lacks any earlier votes and data");
+            missing.add(
+                    "its node never participated in the cluster with this directory, so the directory has no earlier votes or data");
         }
         if (identity.state() == DataFolder.Identity.State.REMOVED) {
             missing.add("its node was removed from the cluster");

@@ -82,8 +82,10 @@ final class FolderSwap {
         if (before.isPresent() && Files.exists(DataLayout.raft(before.get()))) {
             throw new RefusedForSafetyException("'" + folder + "' was recovered before: there is '" + before.get()
                     + "'. To repeat the recovery, "
-                    + (parent.equals(folder) ? "put the content of that copy back" : "replace the folder by that copy")
-                    + ". For a new one, move that copy away");
+                    + (parent.equals(folder)
+                            ? "put the content of that copy back"
+                            : "replace the directory with that copy")
+                    + ". For a new recovery, move that copy away");
         }
     }
 

@@ -39,8 +39,8 @@ public record Presence(List<Answer> answers, String leader) {
         public String text() {
             return switch (kind) {
                 case ANSWERS -> "answers";
-                case LISTENS -> "listens, but cannot be asked: " + detail;
-                case SILENT -> "does not answer: " + detail;
+                case LISTENS -> "is listening, but cannot be queried: " + detail;
+                case SILENT -> "does not respond: " + detail;
             };
         }
     }
@@ -62,7 +62,7 @@ public record Presence(List<Answer> answers, String leader) {
         if (!leader.isEmpty() || plan.isMajority(ids(answering()))) {
             return Optional.of("the cluster is running: " + reasons()
                     + (leader.isEmpty() ? "" : "; a majority follows " + leader)
-                    + ". Start the node of this folder again, or replace it: quorumgate member replace");
+                    + ". Start the node that owns this directory again, or replace it: quorumgate member replace");
         }
         Set<NodeId> listening = ids(answers.stream()
                 .filter(answer -> answer.kind() != Kind.SILENT)
@@ -70,12 +70,12 @@ public record Presence(List<Answer> answers, String leader) {
                 .toList());
         if (plan.isMajority(listening)) {
             return Optional.of("the cluster may be running: " + reasons()
-                    + ". If the nodes use TLS, give --tls-ca-file, --tls-cert-file and --tls-key-file");
+                    + ". If the nodes use TLS, pass --tls-ca-file, --tls-cert-file and --tls-key-file");
         }
         Set<NodeId> together = new HashSet<>(listening);
         together.addAll(plan.startable());
         return !listening.isEmpty() && plan.isMajority(together)
-                ? Optional.of("with the nodes of these folders the cluster has a majority again: " + reasons()
+                ? Optional.of("the nodes that own these directories can restore quorum: " + reasons()
                         + ". Start these nodes; then nothing is lost")
                 : Optional.empty();
     }

@@ -34,7 +34,7 @@ public record RecoveryPlan(
                 .max(Comparator.comparing(FolderSummary::last)
                         .thenComparing(survey -> survey.faults().skipped().size(), Comparator.reverseOrder())
                         .thenComparing(survey -> survey.identity().node(), Comparator.reverseOrder()))
-                .orElseThrow(() -> new RefusedForSafetyException("no data folder was given"));
+                .orElseThrow(() -> new RefusedForSafetyException("no data directory was given"));
         Configuration configuration = best.damage().isEmpty()
                 ? best.configuration() // the others may have one that a leader could not commit
                 : surveys.stream()
@@ -63,7 +63,7 @@ public record RecoveryPlan(
                 .distinct()
                 .toList();
         if (clusters.size() > 1) {
-            throw new RefusedForSafetyException("the folders belong to different clusters: "
+            throw new RefusedForSafetyException("the directories belong to different clusters: "
                     + surveys.stream()
                             .map(survey -> "'" + survey.folder() + "' to "
                                     + survey.identity().clusterId())
@@ -125,15 +125,15 @@ public record RecoveryPlan(
 
     private String lossOfEntries() {
         if (configuration.voters().isEmpty()) {
-            return "it is unknown what is missing: no folder has a list of the members";
+            return "it is unknown what is missing: no directory has a list of the members";
         }
         if (isMajorityHere()) {
             return "nothing that was acknowledged: a majority of the voters is here";
         }
         String others = missing.stream().map(Member::name).collect(Collectors.joining(", "));
         return holdsAllAcknowledged()
-                ? "nothing that was acknowledged: every majority of the voters includes one of these folders"
-                : "what only " + others + " had after entry " + last().index()
+                ? "nothing that was acknowledged: every majority of the voters includes one of these directories"
+                : "any entries that only " + others + " had after entry " + last().index()
                         + "; it is unknown how much, if anything";
     }
 }

@@ -98,8 +98,7 @@ final class Replay implements OfflineLog.Entries {
             } catch (IOException e) {
                 throw new IOException(
                         "cannot read snapshot '" + snapshot.path() + "': " + FileFailure.describe(e)
-                                + "; its content is unknown. Solve that problem, or use a copy of the folder; if the"
-                                + " snapshot can never be read again, move it away",
+                                + "; its content is unknown. Solve that problem, or use a copy of the directory; if the snapshot can never be read again, move it away",
                         e);
             }
         }

@@ -162,9 +162,9 @@ public final class Restore {
         }
         List<String> names = DataLayout.namesWithData(target);
         if (!names.isEmpty()) {
-            throw new RefusedForSafetyException("'" + target + "' is not empty, it has " + String.join(", ", names)
-                    + "; a backup can only be restored to an empty or a new folder. Use another --storage.path, or"
-                    + " move its content away");
+            throw new RefusedForSafetyException(
+                    "'" + target + "' is not empty, it has " + String.join(", ", names)
+                            + "; a backup can only be restored to an empty or a new directory. Use another --storage.path, or move its content away");
         }
     }
 

@@ -103,7 +103,7 @@ final class SkippingExecutor {
                 if (count == 0 || rest.commands().get(count - 1).equals(PartialEntry.NO_COMMAND)) {
                     throw new IOException(
                             "log entry " + entry.index() + " cannot be applied, even without its commands: " + e.fault()
-                                    + ". Keep the folder for a version that corrects this, and restore a backup meanwhile",
+                                    + ". Keep the directory for a version that corrects this, and restore a backup meanwhile",
                             e);
                 }
                 List<Command> commands = new ArrayList<>(rest.commands());

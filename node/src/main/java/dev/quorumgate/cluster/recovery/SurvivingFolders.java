@@ -43,15 +43,15 @@ public final class SurvivingFolders implements Closeable {
     private static DataFolder take(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             Optional<Path> before = FolderSwap.copyOf(path);
-            throw new IOException("there is no data folder '" + path + "'"
+            throw new IOException("there is no data directory '" + path + "'"
                     + before.map(copy -> ", but '" + copy
-                                    + "': a recovery was interrupted after it had moved the folder"
-                                    + " aside. Put it back (mv " + copy + " " + path + "), and recover it again")
+                                    + "': a recovery was interrupted after it had moved the directory aside. Put it back (mv "
+                                    + copy + " " + path + "), and recover it again")
                             .orElse(""));
         }
         Optional<DataFolder> folder = open(path);
         if (folder.isEmpty()) {
-            throw new RefusedForSafetyException("data folder '" + path + "' is in use by process "
+            throw new RefusedForSafetyException("data directory '" + path + "' is in use by process "
                     + DataFolder.holder(path) + "; stop it first, because it changes the data");
         }
         return folder.get();
@@ -62,9 +62,9 @@ public final class SurvivingFolders implements Closeable {
             return DataFolder.openUnlessInUse(path);
         } catch (IOException e) {
             throw new IOException(
-                    "data folder '" + path + "' is not writable, which is necessary to read it: "
+                    "data directory '" + path + "' is not writable, which is necessary to read it: "
                             + FileFailure.describe(e.getCause() instanceof IOException cause ? cause : e)
-                            + ". Solve that problem, or copy the folder to another disk and use the copy",
+                            + ". Solve that problem, or copy the directory to another disk and use the copy",
                     e);
         }
     }
@@ -79,8 +79,8 @@ public final class SurvivingFolders implements Closeable {
         List<FolderSummary> surveys = new ArrayList<>();
         for (DataFolder folder : folders) {
             DataFolder.Identity identity = folder.identity()
-                    .orElseThrow(() ->
-                            new IOException("'" + folder.path() + "' is not a data folder: it does not name its node"));
+                    .orElseThrow(() -> new IOException(
+                            "'" + folder.path() + "' is not a data directory: it does not name its node"));
             surveys.add(FolderSummary.of(folder.path(), identity));
         }
         return RecoveryPlan.of(surveys);

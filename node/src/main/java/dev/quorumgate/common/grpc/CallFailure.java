@@ -38,11 +38,11 @@ public final class CallFailure {
             return "connection refused; the node is not started, or listens on another address";
         }
         if (text.matches("(?i).*(took too long|timed out|no route|unreachable).*")) {
-            return "no answer; the machine is off, or a firewall blocks the port";
+            return "no response; the machine is off, or a firewall blocks the port";
         }
         if (text.matches(
                 "(?i).*(not an SSL/TLS record|WRONG_VERSION_NUMBER|network closed|connection reset|was not SETTINGS).*")) {
-            return "it ends the connection; check that all nodes use TLS with the same authority, or none does";
+            return "the peer closed the connection; check that all nodes use TLS with the same CA, or none does";
         }
         return Utf16.cut(text, REASON_LENGTH_MAX);
     }

@@ -78,11 +78,11 @@ final class ServiceAccess {
     private static Status refusal(@Nullable Caller caller, String method) {
         if (caller == null || caller == Caller.NOBODY) {
             return Status.UNAUTHENTICATED.withDescription(
-                    "this port needs a client certificate; give the command --tls-dir, or --tls-cert-file and --tls-key-file");
+                    "this port needs a client certificate; run the command with --tls-dir, or --tls-cert-file and --tls-key-file");
         }
         if (caller == Caller.STRANGER) {
             return Status.UNAUTHENTICATED.withDescription(
-                    "the client certificate has expired, or its authority is not trusted any more");
+                    "the client certificate has expired, or its CA is no longer trusted");
         }
         if (caller == Caller.OPERATOR && method.startsWith(OF_MEMBERS)) {
             return Status.PERMISSION_DENIED.withDescription(

@@ -55,8 +55,8 @@ public final class SingleHop implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String meantFor = headers.get(MEANT_FOR);
         if (meantFor != null && !meantFor.equals(self.get())) {
-            Status refusal = Status.FAILED_PRECONDITION.withDescription(
-                    "asked for " + meantFor + ", this node is " + self.get() + "; its address now belongs to this one");
+            Status refusal = Status.FAILED_PRECONDITION.withDescription("the request was for " + meantFor
+                    + ", but this node is " + self.get() + "; the address has been reassigned to this node");
             call.close(refusal, new Metadata());
             return new ServerCall.Listener<>() {};
         }

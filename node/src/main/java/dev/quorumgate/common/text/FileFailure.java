@@ -24,10 +24,10 @@ public final class FileFailure {
             return "permission denied for user '" + System.getProperty("user.name") + "'";
         }
         if (failure instanceof NoSuchFileException) {
-            return "there is no such file or folder";
+            return "there is no such file or directory";
         }
         if (failure instanceof NotDirectoryException) {
-            return "it is not a folder";
+            return "it is not a directory";
         }
         return failure instanceof FileAlreadyExistsException
                 ? "it already exists"

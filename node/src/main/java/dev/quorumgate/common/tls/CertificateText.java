@@ -30,18 +30,18 @@ final class CertificateText {
                 return "the certificate of " + name(expired) + " expired on " + time(expired.getNotAfter());
             }
             if (cause instanceof CertificateNotYetValidException) {
-                return "the certificate of " + name + " is valid from " + time(chain[0].getNotBefore())
-                        + " on; are the clocks right?";
+                return "the certificate of " + name + " is not valid before " + time(chain[0].getNotBefore())
+                        + "; check the clocks";
             }
             if (cause instanceof CertPathBuilderException) {
                 return "the certificate of " + name + ", issued by "
-                        + chain[chain.length - 1].getIssuerX500Principal().getName()
-                        + ", is not signed by an authority in '" + authorities + "'";
+                        + chain[chain.length - 1].getIssuerX500Principal().getName() + ", is not signed by a CA in '"
+                        + authorities + "'";
             }
         }
         String message = String.valueOf(failure.getMessage());
         if (!host.isEmpty() && (message.contains("subject alternative") || message.contains("No name matching"))) {
-            return "the certificate of " + name + " is not for " + host + ": it has the names " + names(chain[0]);
+            return "the certificate of " + name + " is not valid for " + host + ": it has the names " + names(chain[0]);
         }
         if (message.contains("xtended key usage")) {
             return "the certificate of " + name

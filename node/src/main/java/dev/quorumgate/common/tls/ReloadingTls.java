@@ -95,12 +95,11 @@ public final class ReloadingTls implements Closeable {
                     .addKeyValue("file", files.certificate())
                     .addKeyValue("subject", CertificateText.name(certificate))
                     .addKeyValue("ends", CertificateText.time(certificate.getNotAfter()))
-                    .log("certificate and authorities reloaded");
+                    .log("certificate and CAs reloaded");
             warnOfItsEnd();
         } catch (IOException e) {
             problem = Optional.of(String.valueOf(e.getMessage()));
-            logger.error(
-                    "the new certificate or authorities are unusable; the node keeps the old ones: {}", e.getMessage());
+            logger.error("the new certificate or CAs are unusable; the node keeps the old ones: {}", e.getMessage());
         }
     }
 
@@ -116,7 +115,7 @@ public final class ReloadingTls implements Closeable {
             others.checkClientTrusted(chain, "UNKNOWN");
         } catch (CertificateException e) {
             throw new IOException(
-                    "file '" + files.certificate() + "' would be refused by all others: " + e.getMessage(), e);
+                    "file '" + files.certificate() + "' would be rejected by all other nodes: " + e.getMessage(), e);
         }
         credentials.showBy(keys);
         certificate = chain[0];

@@ -55,7 +55,7 @@ public final class SmallFile {
         } catch (AccessDeniedException e) {
             throw new IOException(
                     "file '" + file + "' is not readable for the user " + System.getProperty("user.name")
-                            + "; check the owner of the file and of its folder",
+                            + "; check the owner of the file and of its directory",
                     e);
         } catch (IOException e) {
             throw new IOException("file '" + file + "' cannot be read: " + e.getMessage(), e);

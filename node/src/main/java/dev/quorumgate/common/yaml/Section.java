@@ -92,7 +92,7 @@ public final class Section {
     }
 
     public Optional<Section> section(String key) {
-        return value(key, MappingNode.class, "keys with values below it")
+        return value(key, MappingNode.class, "a mapping of keys to values")
                 .map(node -> new Section(file, node, problems));
     }
 
@@ -100,7 +100,7 @@ public final class Section {
     public List<Section> sections(String key) {
         return value(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
                 .flatMap(list -> list.getValue().stream())
-                .filter(node -> is(node instanceof MappingNode, key, node, "keys with values in each entry"))
+                .filter(node -> is(node instanceof MappingNode, key, node, "a mapping in each entry"))
                 .map(node -> new Section(file, (MappingNode) node, problems))
                 .toList();
     }
@@ -148,7 +148,7 @@ public final class Section {
     }
 
     public List<Text> list(String key) {
-        return value(key, SequenceNode.class, "a list, each value behind '- '").stream()
+        return value(key, SequenceNode.class, "a list, each value after '- '").stream()
                 .flatMap(list -> list.getValue().stream())
                 .flatMap(node -> text(key, node).stream())
                 .toList();
@@ -197,7 +197,7 @@ public final class Section {
 
     private Optional<Text> text(String key, Node node) {
         return Optional.of(node)
-                .filter(any -> is(any instanceof ScalarNode && !any.getTag().equals(Tag.NULL), key, any, "a text"))
+                .filter(any -> is(any instanceof ScalarNode && !any.getTag().equals(Tag.NULL), key, any, "a string"))
                 .map(scalar -> new Text(key, ((ScalarNode) scalar).getValue(), placeOf(scalar), problems));
     }
 

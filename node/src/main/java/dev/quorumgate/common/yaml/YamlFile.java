@@ -36,18 +36,17 @@ public final class YamlFile {
             if (node instanceof MappingNode mapping) {
                 return Optional.of(new Section(file, mapping, problems));
             }
-            problems.add(
-                    Place.of(file, node.getStartMark()), "expected keys with values, such as '" + exampleKey + ":'");
+            problems.add(Place.of(file, node.getStartMark()), "expected a mapping, such as '" + exampleKey + ":'");
         } catch (MarkedYAMLException e) {
             problems.add(
                     e.getProblemMark() == null ? Place.beginOf(file) : Place.of(file, e.getProblemMark()),
-                    "this is not YAML: " + reason(e));
+                    "this is not valid YAML: " + reason(e));
         } catch (ReaderException e) {
             problems.add(
                     placeOf(text, e.getPosition(), file),
-                    "this is not YAML: the character U+%04X is not allowed".formatted(e.getCodePoint()));
+                    "this is not valid YAML: the character U+%04X is not allowed".formatted(e.getCodePoint()));
         } catch (YAMLException e) {
-            problems.add(Place.beginOf(file), "this is not YAML: it is too large or nested too deeply");
+            problems.add(Place.beginOf(file), "this is not valid YAML: it is too large or nested too deeply");
         }
         return Optional.empty();
     }
@@ -59,13 +58,13 @@ public final class YamlFile {
     private static String reason(MarkedYAMLException e) {
         String problem = String.valueOf(e.getProblem());
         if (problem.equals("but found another document")) {
-            return "expected one document, and '---' begins a second one";
+            return "expected one document, and '---' starts a second one";
         }
         if (problem.startsWith("found character '@'")) {
-            return "a value must not begin with @; put it in quotes";
+            return "a value must not start with @; put it in quotes";
         }
         return problem.startsWith("found undefined alias") || "while scanning an alias".equals(e.getContext())
-                ? "a value that begins with * refers to an anchor that does not exist; put it in quotes"
+                ? "a value that starts with * refers to an anchor that does not exist; put it in quotes"
                 : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // it may quote one character
     }
 

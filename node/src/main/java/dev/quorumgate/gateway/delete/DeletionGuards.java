@@ -64,7 +64,7 @@ final class DeletionGuards {
         if (request.hasWords() && request.expectedCount().isEmpty()) {
             throw RequestException.invalid(
                     GroupDeletion.EXPECTED_COUNT,
-                    "words can match more than you think, so set expected_count; dry_run=true shows it");
+                    "a word search can match more groups than intended, so set expected_count; dry_run=true shows the count");
         }
     }
 
@@ -85,7 +85,7 @@ final class DeletionGuards {
         if (expected.getAsLong() == 0 || request.find(deletable).size() != expected.getAsLong()) {
             throw new RequestException(
                     Reason.UNEXPECTED_COUNT,
-                    "the expected count is 0, or another number of groups matches; nothing was deleted");
+                    "the expected count is 0, or a different number of groups matches; nothing was deleted");
         }
     }
 

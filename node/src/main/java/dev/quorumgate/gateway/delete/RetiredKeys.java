@@ -64,7 +64,7 @@ final class RetiredKeys {
 
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        denial().ifPresent(why -> warnings.add("some groups stay: " + why));
+        denial().ifPresent(why -> warnings.add("some groups were not deleted: " + why));
         List<GroupingKey> retired = visible();
         List<GroupingKey> remaining = new ArrayList<>(judge.keysOf(request.job(), Optional.empty()));
         remaining.removeAll(Set.copyOf(retired));
@@ -77,7 +77,7 @@ final class RetiredKeys {
                         .toList(),
                 view);
         if (displaced > 0) {
-            warnings.add("this displaces an earlier version of " + displaced
+            warnings.add("this evicts an earlier version of " + displaced
                     + " of these groups from the trash, with its totals");
         }
         return warnings;

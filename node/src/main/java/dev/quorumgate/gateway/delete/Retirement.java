@@ -43,7 +43,7 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
 
     public Retirement {
         if (job.isEmpty()) {
-            throw RequestException.invalid(JOB, "the name of a job is needed");
+            throw RequestException.invalid(JOB, "a job name is required");
         }
     }
 
@@ -62,12 +62,12 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
         try {
             for (LabelMatcher matcher : SelectorParser.selector(List.of(id)).matchers()) {
                 if (matcher.operator() != LabelMatcher.Operator.EQUAL) {
-                    throw invalidCheck("only = is possible");
+                    throw invalidCheck("only the = operator is supported");
                 }
                 if (!matcher.name().equals(GroupingKey.JOB)) {
                     labels.add(new Label(matcher.name(), matcher.value()));
                 } else if (!matcher.value().equals(job)) {
-                    throw invalidCheck("this one belongs to another job");
+                    throw invalidCheck("this check belongs to another job");
                 }
             }
             return GroupingKey.of(labels);
@@ -77,7 +77,7 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
     }
 
     private static RequestException invalidCheck(String why) {
-        return RequestException.invalid(CHECK, "expected the id of a check, such as {instance=\"db-1\"}; " + why);
+        return RequestException.invalid(CHECK, "expected a check ID, such as {instance=\"db-1\"}; " + why);
     }
 
     /** Says why there is no key to retire. */

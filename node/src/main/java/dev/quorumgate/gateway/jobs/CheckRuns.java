@@ -82,7 +82,7 @@ final class CheckRuns {
                         group,
                         job.rules()
                                         .first(group.key(), Rule::lastSuccess, Matching.DIRECT)
-                                        .orElseThrow() + " has no time of a success")
+                                        .orElseThrow() + " contains no success timestamp")
                 : unsuccessfulFrom
                         .map(any -> Fault.ofGauge(group, "its last success was at " + Instant.ofEpochSecond(seconds)))
                         .orElse(null);

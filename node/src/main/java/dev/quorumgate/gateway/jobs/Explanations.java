@@ -29,28 +29,30 @@ record Explanations(Verdict verdict) {
         return switch (verdict.stateOf(check)) {
             case FAILING -> of(verdict.failureOf(check).orElseThrow());
             case OVERDUE ->
-                "It has missed a run by " + scheduleOf(expectation.orElseThrow().latest()) + ", and is overdue until "
+                "A run was missed according to "
+                        + scheduleOf(expectation.orElseThrow().latest()) + ". The check is overdue until "
                         + (expectation.orElseThrow().checks().size() > 1
                                 ? "any check with that schedule runs."
-                                : "it runs, or is retired.");
+                                : "it runs or is retired.");
             case NEW ->
                 check.policy().isLearned()
-                        ? "It has no schedule, and is new until you set one, or its runs show an interval, which takes at least five."
-                        : "It has never run, and is new until its first run comes or is overdue.";
+                        ? "No schedule is set. The check stays new until you set a schedule or an interval is learned, which takes at least five runs."
+                        : "The check has never run. It stays new until its first run is reported or becomes overdue.";
             case OK -> {
                 if (Failures.last(check).isPresent()) {
                     yield check.policy().failAfter() > 1
-                            ? "Its last run has failed, but it takes "
-                                    + check.policy().failAfter() + " failures in a row to fail."
-                            : "Its only run has failed, but two new groups have succeeded since.";
+                            ? "The last run failed, but the check only becomes failing after "
+                                    + check.policy().failAfter() + " consecutive failures."
+                            : "The check's only run failed, but two new groups have succeeded since.";
                 }
                 if (isSilent(check)) {
-                    yield "It has missed a run, but any group meets " + scheduleOf(check)
-                            + ". To expect each host, add each_group: true to that rule, or run_labels for pods, builds and dates.";
+                    yield "The check missed a run, but a run of any matching group satisfies " + scheduleOf(check)
+                            + ". To monitor each host separately, add each_group: true to that rule. For labels that hold pods, builds or dates, add run_labels.";
                 }
                 yield check.policy().isLearned() || check.policy().schedule().isPresent()
-                        ? "No run is overdue by " + scheduleOf(check) + ", so it is ok until a run fails or is missed."
-                        : "It is never expected, so it is ok until a run fails.";
+                        ? "No run is overdue according to " + scheduleOf(check)
+                                + ". The check is ok until a run fails or is missed."
+                        : "No runs are expected. The check is ok until a run fails.";
             }
         };
     }
@@ -59,16 +61,18 @@ record Explanations(Verdict verdict) {
         String sentence = switch (failure.source()) {
             case PING ->
                 failure.fault().cause() == Fault.Cause.UNFINISHED
-                        ? "A run has not ended in time, so it is failing until that run or a later one succeeds"
-                        : "Its last run has failed, so it is failing until a ping reports a success";
-            case CONDITION -> "A pushed value meets failed_when, so it is failing until a push has a good value";
+                        ? "A run did not finish in time. The check is failing until that run or a later one succeeds"
+                        : "The last run failed. The check is failing until a ping reports a success";
+            case CONDITION ->
+                "A pushed value meets the failed_when condition. The check is failing until a push has a value that does not meet it";
             case PROCESS ->
-                "A process has met failed_when, so it is failing until a later process "
-                        + (failure.fault().host().isEmpty() ? "" : "of that host ") + "succeeds";
-            case LAST_SUCCESS -> "Its last_success is missing or too old, so it is failing until a push renews that";
-            case REFUSAL -> "Its last push was refused, so it is failing until a push is accepted";
+                "A process met the failed_when condition. The check is failing until a later process "
+                        + (failure.fault().host().isEmpty() ? "" : "on that host ") + "succeeds";
+            case LAST_SUCCESS ->
+                "The last_success timestamp is missing or too old. The check is failing until a push updates the timestamp";
+            case REFUSAL -> "The last push was rejected. The check is failing until a push is accepted";
         };
-        return sentence + (failure.isOneOff() ? ", or two new groups succeed in later runs." : ".");
+        return sentence + (failure.isOneOff() ? ", or until two new groups succeed in later runs." : ".");
     }
 
     private static String scheduleOf(CheckRuns check) {
@@ -76,7 +80,7 @@ record Explanations(Verdict verdict) {
                 .plan()
                 .rule()
                 .map(number -> "the schedule of rule " + number)
-                .orElse(check.policy().isLearned() ? "its learned interval" : "the schedule that a ping has stated");
+                .orElse(check.policy().isLearned() ? "the learned interval" : "the schedule set by a ping");
     }
 
     /** Returns whether a check would be overdue if its rule judged it alone. */
@@ -159,7 +163,7 @@ record Explanations(Verdict verdict) {
                 && lasting.stream().noneMatch(one -> all.stream().anyMatch(one::ranBeside));
         return Optional.of(new Job.Advice(
                         "This job has since run with another " + String.join(" and ", names)
-                                + ". If that run did the same work, as on a replacement host or in a pool of agents, let a run on any of them count for all.",
+                                + ". If that run did the same work, for example on a replacement host or in an agent pool, set run_labels to merge these checks into one.",
                         "run_labels=" + String.join(",", names),
                         RuleText.of(match, "run_labels: " + names)))
                 .filter(any -> takeTurns);

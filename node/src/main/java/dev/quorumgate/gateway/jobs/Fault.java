@@ -73,7 +73,7 @@ public record Fault(
                 Cause.UNFINISHED,
                 key,
                 start.timeNanos(),
-                "the run has not ended within " + Quantities.shortText(limit),
+                "the run did not finish within " + Quantities.shortText(limit),
                 "",
                 log,
                 start.host());
@@ -87,8 +87,8 @@ public record Fault(
             case CONDITION_MET ->
                 "the value " + number(failed.value()) + " was pushed (failed_when"
                         + (failed.detail().isEmpty() ? "" : ": " + failed.detail()) + ")";
-            case REFUSED -> failed.detail().isEmpty() ? "the push was refused" : failed.detail();
-            case PING_REFUSED -> "a ping could not create its group; the list of refused pushes has the reason";
+            case REFUSED -> failed.detail().isEmpty() ? "the push was rejected" : failed.detail();
+            case PING_REFUSED -> "a ping could not create its group; see the Refused pushes page for the reason";
             case EXPORTED_FAILURE, EXPORTED_TOO_LITTLE ->
                 "the process has reported " + number(failed.value()) + " (failed_when: " + failed.detail() + ")";
             case RECOVERED, EXPORTED -> "";

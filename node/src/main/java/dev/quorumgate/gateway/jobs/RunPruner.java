@@ -67,7 +67,7 @@ public record RunPruner(
                         .join();
             }
         } catch (CompletionException e) {
-            logger.debug("gone groups stay while the cluster stores nothing", e);
+            logger.debug("the run history of deleted groups cannot be pruned while the cluster accepts no writes", e);
         }
     }
 

@@ -70,9 +70,9 @@ public final class MemoryBudget {
             if (wanted > aloneMax) {
                 throw new RequestException(
                         Reason.TOO_LARGE,
-                        "the request may need " + wanted + " bytes of memory, and this node has " + aloneMax
-                                + " for one; push less at a time, or give the node more memory (" + Alarm.HEAP_SETTING
-                                + ")");
+                        "the request may need " + wanted + " bytes of memory, and this node allows " + aloneMax
+                                + " per request; push less at a time, or give the node more memory ("
+                                + Alarm.HEAP_SETTING + ")");
             }
             if (wanted > own) {
                 synchronized (MemoryBudget.this) {
@@ -129,7 +129,7 @@ public final class MemoryBudget {
         private RequestException shortage() {
             return new RequestException(
                     Reason.UNAVAILABLE,
-                    "other requests use " + (shared.used - (pool == shared ? own : 0))
+                    "other requests are using " + (shared.used - (pool == shared ? own : 0))
                             + " bytes of memory for their bodies; try again soon");
         }
 

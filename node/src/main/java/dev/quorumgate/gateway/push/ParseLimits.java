@@ -75,7 +75,8 @@ final class ParseLimits {
                 take(body.length());
                 T parsed = parser.get();
                 if (share.wasShort()) { // the parser of an export keeps refusals in its result
-                    throw new RequestException(Reason.UNAVAILABLE, "other requests use the memory for bodies");
+                    throw new RequestException(
+                            Reason.UNAVAILABLE, "other requests are using the memory reserved for request bodies");
                 }
                 return parsed;
             }
@@ -109,8 +110,8 @@ final class ParseLimits {
                 throw new RequestException(
                         Reason.TOO_LARGE,
                         "the grouping labels have " + each + " bytes, on each of " + metrics + " metrics"
-                                + (labelBytes == 0 ? "" : ", after " + labelBytes + " bytes of the pushes before")
-                                + "; all together may have " + labelBytesMax
+                                + (labelBytes == 0 ? "" : ", after " + labelBytes + " bytes in the preceding pushes")
+                                + "; the total is limited to " + labelBytesMax
                                 + "; push less at a time, or raise --push.max-body-size");
             }
             labelBytes += each * metrics;

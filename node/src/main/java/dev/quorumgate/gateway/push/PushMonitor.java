@@ -64,6 +64,6 @@ public final class PushMonitor {
                 .addKeyValue("path", request.path())
                 .addKeyValue("source", client.source())
                 .addKeyValue("err", isRejected ? cause : reason)
-                .log(isRejected && status == 400 ? Outcome.Rejected.WORDS : "refused a push");
+                .log(isRejected && status == 400 ? Outcome.Rejected.WORDS : "rejected a push");
     }
 }

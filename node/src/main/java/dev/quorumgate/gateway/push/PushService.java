@@ -116,8 +116,7 @@ public final class PushService {
         return append.apply("(the output could not be read: " + ofBody.text() + ")")
                 .thenApply(stored -> {
                     throw new RequestException(
-                            ofBody.reason(),
-                            "the ping was stored without its output, because of this: " + ofBody.text());
+                            ofBody.reason(), "the ping was stored without its output: " + ofBody.text());
                 });
     }
 

@@ -41,7 +41,8 @@ final class Cursors {
         if (bytes.get() != order.sort().code()
                 || bytes.get() != order.direction().code()) {
             throw new InvalidParameterException(
-                    PARAMETER, "this cursor belongs to a list in another order; use it with the same sort and order");
+                    PARAMETER,
+                    "this cursor belongs to a list with a different sort order; use it with the same sort and order");
         }
         long value = bytes.getLong();
         byte[] key = new byte[bytes.remaining()];

@@ -47,7 +47,7 @@ public record GroupQuery(
         String text = parameters.one("q").orElse("");
         if (text.length() > TEXT_LENGTH_MAX) {
             throw new InvalidParameterException(
-                    "q", "q: " + text.length() + " characters; at most " + TEXT_LENGTH_MAX + " are possible");
+                    "q", "q: " + text.length() + " characters; at most " + TEXT_LENGTH_MAX + " are allowed");
         }
         GroupOrder.Sort sort = parameters.word("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
         GroupOrder order = new GroupOrder(

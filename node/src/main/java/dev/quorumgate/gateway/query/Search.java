@@ -45,7 +45,8 @@ public record Search(GroupSelector selector, List<String> words) {
         if (search.words.size() > WORDS_MAX
                 || search.words.stream().anyMatch(word -> word.length() > WORD_LENGTH_MAX)) {
             throw new InvalidParameterException(
-                    PARAMETER, "a search may have " + WORDS_MAX + " words of " + WORD_LENGTH_MAX + " characters each");
+                    PARAMETER,
+                    "a search is limited to " + WORDS_MAX + " words of " + WORD_LENGTH_MAX + " characters each");
         }
         return search;
     }

@@ -100,8 +100,8 @@ public final class SeriesQuery {
                     boolean hasPatterns = ofNames.programSize() + ofLabels.programSize() > 0;
                     return Optional.of(hasPatterns ? Selections.alone(() -> find(group)) : find(group));
                 } catch (TooMuchToMatchException e) {
-                    throw invalid("the patterns take too long to match the series of this group; use simpler patterns,"
-                            + " or add a metric name or an equality, which are looked at first");
+                    throw invalid(
+                            "the patterns take too long to match the series of this group; use simpler patterns, or add a metric name or an equality matcher, which are evaluated first");
                 }
             }
         }

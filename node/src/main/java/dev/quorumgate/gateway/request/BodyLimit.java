@@ -17,9 +17,9 @@ public record BodyLimit(int bytes, boolean isOfHeap) {
         return isOfHeap
                 ? new RequestException(
                         Reason.TOO_LARGE,
-                        "the body has more than " + bytes + " bytes, which is all that this node has the memory to"
-                                + " parse; push less at a time, or give the node more memory (" + Alarm.HEAP_SETTING
-                                + ")")
+                        "the body has more than " + bytes
+                                + " bytes, the most that this node can parse with its memory; push less at a time, or give the node more memory ("
+                                + Alarm.HEAP_SETTING + ")")
                 : RequestException.bodyTooLarge(bytes);
     }
 }

@@ -82,7 +82,7 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
         if (cause instanceof NotAppendedException) {
             // An earlier attempt with this key, such as that of a load balancer, may have been stored.
             String advice = client.idempotencyKey().isPresent()
-                    ? "not stored by this attempt; for an aggregated group, repeat it only with the same Idempotency-Key: "
+                    ? "not stored by this attempt; for an aggregated group, retry only with the same Idempotency-Key: "
                     : "not stored, it is safe to send it again: ";
             return new RequestException(
                     cause instanceof AbandonedException ? Reason.ABANDONED : Reason.UNAVAILABLE, advice + why, cause);

@@ -78,7 +78,7 @@ public final class EmptyLabelMerger {
                     }
                 });
             } catch (CompletionException e) {
-                logger.debug("totals are merged later, when all members can do that", e);
+                logger.debug("totals will be merged later, once all members support it", e);
             }
         }
     }
@@ -115,7 +115,7 @@ public final class EmptyLabelMerger {
                     .addKeyValue("group", key)
                     .addKeyValue("err", refusal.get().reason())
                     .log(
-                            "cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
+                            "cannot merge a total with an empty label, so Prometheus may show only part of the total; delete that series");
         }
     }
 

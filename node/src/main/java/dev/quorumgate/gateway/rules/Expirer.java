@@ -67,7 +67,7 @@ public final class Expirer {
                 expire(view, now - counted.getAsLong());
                 counted = OptionalLong.of(now);
             } catch (CompletionException e) {
-                logger.debug("expiry pauses while the cluster stores no pushes", e);
+                logger.debug("expiry is paused while the cluster accepts no pushes", e);
                 counted = OptionalLong.empty();
             }
         }

@@ -59,7 +59,7 @@ public final class IdleSettings {
                         warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
         if (rule.eachGroup().orElse(false)
                 && rule.timing().filter(Timing::isNever).isPresent()) {
-            warnings.add("each_group" + ofRule + "has no effect, because its groups are never expected");
+            warnings.add("each_group" + ofRule + "has no effect, because no runs are expected for its groups");
         }
         rule.runLabels()
                 .ifPresent(names -> UnknownLabels.inGroups(names, rule.selector(), view)
@@ -111,7 +111,7 @@ public final class IdleSettings {
                     .filter(matcher -> rule.runLabels().orElse(List.of()).contains(matcher.name()))
                     .forEach(matcher -> warnings.add("run_labels of rule " + number + " leaves out " + matcher.name()
                             + ", so the groups of user \"" + grant.user()
-                            + "\" share a check with others, and they end each other's failures"));
+                            + "\" share a check with others, and they clear each other's failures"));
         }
     }
 
@@ -134,8 +134,9 @@ public final class IdleSettings {
     private Optional<SharedFamily> checkMetric(String metric, String subject) {
         SharedFamily stored = view.byName().get(metric);
         if (ReservedFamilies.isSetByGateway(metric)) {
-            warnings.add(subject
-                    + "is not about a pushed metric; refused pushes and exit codes make a job fail without a rule");
+            warnings.add(
+                    subject
+                            + "does not refer to a pushed metric; rejected pushes and exit codes make a job fail without a rule");
         } else if (stored == null) {
             warnings.add(subject + "names a metric that no group has so far; check its spelling");
         } else if (!stored.type().isPlain()) {
@@ -150,7 +151,7 @@ public final class IdleSettings {
     private void checkGauge(String key, String subject) {
         SharedFamily stored = view.byName().get(key);
         if (stored == null && REGULAR_EXPRESSION.matcher(key).find()) {
-            warnings.add(subject + "is no regular expression; write one name, with * for any part of it");
+            warnings.add(subject + "cannot be a regular expression; write one name, with * as a wildcard");
         } else if (stored != null && GaugeMode.isIgnoredFor(stored.type())) {
             warnings.add(subject + "has no effect, because a " + stored.type().word() + " is always added up");
         } else if (Aggregation.isPattern(key) && matchesOnlyOthers(key)) {

@@ -42,7 +42,7 @@ public record LevelRecounter(
                 }
             });
         } catch (CompletionException e) {
-            logger.debug("sums are recounted later, when the cluster stores commands again", e);
+            logger.debug("sums will be recalculated later, once the cluster accepts writes again", e);
         }
     }
 

@@ -33,8 +33,8 @@ public record Logins(List<String> users, boolean asksForCertificates, boolean ve
     /** Describes the clients, for a sentence such as "n1 has …". */
     public String describe() {
         if (!users.isEmpty()) {
-            return "passwords for " + UserReview.quoted(users)
-                    + (verifiesCertificates ? " (so the names in client certificates do not count)" : "");
+            return "basic auth for " + UserReview.quoted(users)
+                    + (verifiesCertificates ? " (so the names in client certificates are ignored)" : "");
         }
         if (verifiesCertificates) {
             return "the names in client certificates as users";

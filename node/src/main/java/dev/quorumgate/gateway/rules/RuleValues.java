@@ -107,7 +107,7 @@ final class RuleValues {
 
     static Optional<Label> alertLabel(String name, Section.Text text) {
         if (!AlertLabels.isFree(name)) {
-            text.refuse("an alert cannot get a label of this name; use letters, digits and _, and none of "
+            text.refuse("this name is not allowed for an alert label; use letters, digits and _, and none of "
                     + AlertLabels.TAKEN);
             return Optional.empty();
         }
@@ -150,7 +150,7 @@ final class RuleValues {
                         .filter(key -> key.matches("[^\\s,*]{1,200}"))
                         .map(OtlpNames::resourceLabel)
                         .filter(name -> !name.equals(GroupingKey.JOB) && !name.startsWith("__")),
-                "one attribute of a resource other than job, such as deployment.environment.name; write several as a list");
+                "one resource attribute other than job, such as deployment.environment.name; write several as a list");
     }
 
     /** A list in one text and a pattern are refused, because they would be taken for a name that never occurs. */
@@ -158,7 +158,7 @@ final class RuleValues {
         return text.parsed(
                 value -> Optional.of(value)
                         .filter(name -> name.matches("[^\\s,*|]+") && !name.matches("job|le|quantile|__.*")),
-                "the name of one label, other than job, le and quantile; write several as [a, b]; patterns are not possible");
+                "the name of one label, other than job, le and quantile; write several as [a, b]; patterns are not supported");
     }
 
     static Optional<String> metricPattern(Section.Text text) {

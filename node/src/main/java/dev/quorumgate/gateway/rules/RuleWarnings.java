@@ -23,7 +23,7 @@ public final class RuleWarnings {
     public static List<String> of(Rules before, Rules next, Map<String, Logins> logins) {
         List<String> warnings = new ArrayList<>();
         if (next.access().isEmpty() && !before.access().isEmpty()) {
-            warnings.add("the file has no access section any more, so every client may do everything");
+            warnings.add("the file has no access section any more, so every client has all permissions");
         }
         if (!next.access().isEmpty() && next.access().stream().noneMatch(grant -> grant.gives(Right.SCRAPE))) {
             warnings.add("no user may scrape, so Prometheus gets 403");
@@ -55,10 +55,10 @@ public final class RuleWarnings {
 
     private static void checkMatcher(LabelMatcher matcher, List<String> warnings) {
         if (matcher.name().startsWith("__")) {
-            warnings.add(matcher + " is not about a grouping label; rules select groups, not metrics");
+            warnings.add(matcher + " does not refer to a grouping label; rules select groups, not metrics");
         } else if (WILDCARD.matcher(matcher.value()).find()) {
             warnings.add(matcher
-                    + " has a * that is not a wildcard; write =~\"etl-.*\" for all values that begin with etl-");
+                    + " has a * that is not a wildcard; write =~\"etl-.*\" for all values that start with etl-");
         }
     }
 

@@ -116,7 +116,7 @@ public final class RulesParser {
             root.refuse(ACCESS, "expected at least one user; remove the section to allow everything");
         }
         if (rules.programSize() > PROGRAM_SIZE_MAX) {
-            root.refuse(RULES, "the regular expressions are too large together; use fewer or simpler ones");
+            root.refuse(RULES, "the regular expressions are too large in total; use fewer or simpler ones");
         }
         return rules;
     }

@@ -92,7 +92,7 @@ public final class SharedSchedules {
         return "several checks share the schedule of rule " + rule + ", such as "
                 + Label.format(KeyPatterns.address(one).labels()) + " and "
                 + Label.format(KeyPatterns.address(other).labels())
-                + ", so a run of any of them meets it; to alert on each, " + setting
+                + ", so a run of any of them satisfies the schedule; to alert on each, " + setting
                 + "; if one run is enough, add each_group: false";
     }
 }

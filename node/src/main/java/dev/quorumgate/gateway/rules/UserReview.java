@@ -67,14 +67,14 @@ public record UserReview(List<String> users) {
         List<String> unnamed =
                 logins.users().stream().filter(user -> !users.contains(user)).toList();
         boolean hasEveryone = users.contains(Grant.EVERYONE);
-        String rights = hasEveryone ? "only the rights of '*'" : "403 for each request";
+        String rights = hasEveryone ? "only the permissions of '*'" : "403 for each request";
         String withoutEntry = quoted(unnamed) + (unnamed.size() == 1 ? " gets " : " get ") + rights;
         if (unknown.isEmpty()) {
             return unnamed.isEmpty() || hasEveryone
                     ? Optional.empty()
                     : Optional.of(new Problem(members, false, withoutEntry, "add an entry to the access section"));
         }
-        String cause = quoted(unknown) + " cannot log in, because the web configuration has " + logins.describe();
+        String cause = quoted(unknown) + " cannot authenticate, because the web configuration has " + logins.describe();
         if (logins.users().isEmpty()) {
             String advice = logins.asksForCertificates()
                     ? "set client_auth_type to RequireAndVerifyClientCert or VerifyClientCertIfGiven"

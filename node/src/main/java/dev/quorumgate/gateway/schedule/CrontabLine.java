@@ -83,8 +83,8 @@ final class CrontabLine {
         }
 
         private IllegalArgumentException invalid(String part) {
-            return new IllegalArgumentException("'" + Utf16.cut(part, 20) + "' is no " + title + "; write " + min
-                    + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
+            return new IllegalArgumentException("'" + Utf16.cut(part, 20) + "' is not a valid " + title + "; write "
+                    + min + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
                     + ", a rising range, a list, or a step up to */" + (max + 1));
         }
     }
@@ -121,20 +121,20 @@ final class CrontabLine {
         }
         if (text.startsWith("@every") || text.startsWith("rate(")) {
             return Optional.of(
-                    "this is an interval as in Go's cron or AWS, which has no fixed times; write it as in expected_every: 1h");
+                    "this is an interval as in Go's cron or AWS, which has no fixed times; use a setting such as expected_every: 1h");
         }
         if (text.startsWith("cron(") || text.matches("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) \\S+")) {
             return Optional.of(
-                    "this is the cron of AWS. Write its first five fields, without cron() and the year. AWS counts "
+                    "this is AWS cron syntax. Write its first five fields, without cron() and the year. AWS counts "
                             + sunday);
         }
         if (text.matches(".*\\bh\\b.*")) {
             return Optional.of(
-                    "this is the cron of Jenkins, whose H is a hash of the job's name. Write the first value of its range, such as '0 2 * * *' for 'H 2 * * *', and a grace that covers the range and the run");
+                    "this is Jenkins cron syntax, where H is a hash of the job's name. Write the first value of its range, such as '0 2 * * *' for 'H 2 * * *', and a grace period that covers the range and the run");
         }
         if (text.matches("([-\\d*/,]+ ){3}(\\S+ ){2}([-\\d*?,#l]|sun|mon|tue|wed|thu|fri|sat){1,30}( [-\\d*/,]+)?")) {
             return Optional.of(
-                    "this is the cron of Quartz or Spring. Leave out the seconds in its first field, and the year. Quartz counts "
+                    "this is Quartz or Spring cron syntax. Leave out the seconds in its first field, and the year. Quartz counts "
                             + sunday);
         }
         return fields == Field.values().length

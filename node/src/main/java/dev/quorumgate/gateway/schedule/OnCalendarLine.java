@@ -56,7 +56,7 @@ final class OnCalendarLine {
             throw new IllegalArgumentException("set the time zone with the key timezone");
         }
         if (!field(line, "year", "*").equals("*")) {
-            throw new IllegalArgumentException("a schedule repeats for ever, so its year must be *");
+            throw new IllegalArgumentException("a schedule repeats forever, so its year must be *");
         }
         values(field(line, "second", "0"), 0, 59, false);
         boolean isFromEnd =
@@ -99,8 +99,8 @@ final class OnCalendarLine {
     }
 
     private static IllegalArgumentException invalid(String part, int min, int max) {
-        return new IllegalArgumentException("systemd does not take '" + Utf16.cut(part, 20) + "' there; write *, " + min
-                + " to " + max + ", a list, a rising range such as 1..5, or a step such as " + min + "/5");
+        return new IllegalArgumentException("systemd does not accept '" + Utf16.cut(part, 20) + "' there; write *, "
+                + min + " to " + max + ", a list, a rising range such as 1..5, or a step such as " + min + "/5");
     }
 
     private static long weekdays(String text) {
@@ -122,7 +122,8 @@ final class OnCalendarLine {
                 .filter(day -> day.name().equalsIgnoreCase(name)
                         || day.name().substring(0, 3).equalsIgnoreCase(name))
                 .findAny()
-                .orElseThrow(() -> new IllegalArgumentException("'" + Utf16.cut(name, 20) + "' is no day of the week"))
+                .orElseThrow(() ->
+                        new IllegalArgumentException("'" + Utf16.cut(name, 20) + "' is not a valid day of the week"))
                 .getValue();
     }
 }

@@ -15,17 +15,17 @@ final class HeapMetrics {
                 registry,
                 use,
                 "quorumgate_heap_used_bytes",
-                "Estimated part of the heap that the groups, each table and each kind of request hold.",
+                "Estimated heap usage of the groups, of each table, and of each request type.",
                 holder -> holder.usedBytes().getAsLong());
         byPart(
                 registry,
                 use,
                 "quorumgate_heap_share_bytes",
-                "Part of the heap that is planned for each of them. The groups may also use what the others leave free. For trash, senders and keys, it is what the flags and the smallest member allowed at the last change.",
+                "Heap budget of the groups, of each table, and of each request type. The groups may also use whatever the others leave free. For trash, senders and keys, the value is what the flags and the member with the least memory allowed at the last change.",
                 HeapUse.Holder::shareBytes);
         GaugeWithCallback.builder()
                 .name("quorumgate_pushes_waiting")
-                .help("Pushes, pings, exports and deletions over HTTP that wait for their turn on this node.")
+                .help("HTTP pushes, pings, exports and deletions that are queued on this node.")
                 .callback(callback -> callback.call(waitingPushes.getAsInt()))
                 .register(registry);
     }

@@ -29,16 +29,16 @@ final class JobMetrics implements MultiCollector {
         GaugeSnapshot.Builder overdue = GaugeSnapshot.builder()
                 .name("quorumgate_job_overdue_seconds")
                 .help(
-                        "Time since a job should have run, by its schedule or its learned interval. Only for overdue jobs: at most "
-                                + JobProblems.JOBS_MAX + ", those that became overdue last.");
+                        "Time since a job should have run, according to its schedule or its learned interval. Only for overdue jobs: limited to the "
+                                + JobProblems.JOBS_MAX + " that became overdue most recently.");
         now.overdue()
                 .forEach(job -> overdue.dataPoint(
                         point(Labels.of(JOB, job.getKey()), job.getValue().toMillis() / 1e3)));
         GaugeSnapshot.Builder failing = GaugeSnapshot.builder()
                 .name("quorumgate_job_failing")
                 .help(
-                        "1 for a failing job, with the latest cause: refused, condition, exit_code or unfinished. At most "
-                                + JobProblems.JOBS_MAX + " jobs, those that failed last.");
+                        "1 for a failing job, with the latest cause: refused, condition, exit_code or unfinished. Limited to the "
+                                + JobProblems.JOBS_MAX + " jobs that failed most recently.");
         now.failing()
                 .forEach(fault -> failing.dataPoint(point(
                         Labels.of(JOB, fault.key().job(), "cause", fault.cause().word()), 1)));
@@ -49,7 +49,7 @@ final class JobMetrics implements MultiCollector {
         GaugeSnapshot.Builder alerts = GaugeSnapshot.builder()
                 .name("quorumgate_job_problem_time_seconds")
                 .help(
-                        "Unix time of each failure and each missing run, with the labels of its check and its rule. A learned interval adds schedule_origin=learned and, by default, severity=info. At most "
+                        "Unix time of each failure and each missed run, with the labels of its check and its rule. A learned interval adds schedule_origin=learned and, by default, severity=info. At most "
                                 + JobProblems.ALERTS_MAX + " series.");
         for (JobAlert alert : problems.alerts()) {
             Labels.Builder labels = Labels.builder()
@@ -65,8 +65,8 @@ final class JobMetrics implements MultiCollector {
     private static CounterSnapshot counts(JobProblems problems) {
         CounterSnapshot.Builder runs = CounterSnapshot.builder()
                 .name("quorumgate_job_runs")
-                .help("Runs by result: ok, failed or unfinished. All nodes have the same counts. At most "
-                        + JobProblems.JOBS_MAX + " jobs, those that failed last.");
+                .help("Runs by result: ok, failed or unfinished. All nodes have the same counts. Limited to the "
+                        + JobProblems.JOBS_MAX + " jobs that failed most recently.");
         for (Map.Entry<String, Ledger> job : problems.counts()) {
             for (Ledger.Result result : Ledger.Result.values()) {
                 runs.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()

@@ -20,7 +20,7 @@ final class LeaderlessMetrics {
                 () -> status.get().filter(now -> now.leader().isEmpty()).map(RaftStatus::members);
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_leaderless_reachable_voters")
-                .help("On a node without a leader: the voters that answer it, including itself.")
+                .help("On a node without a leader: number of voters that it can reach, including itself.")
                 .callback(callback -> leaderless.get().ifPresent(members -> {
                     long missing = reports.snapshot(members, self).stream()
                             .filter(other -> other.isVoter() && !isReachable(other))
@@ -30,7 +30,7 @@ final class LeaderlessMetrics {
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_leaderless_silence_seconds")
-                .help("On a node without a leader: time for which it has asked a member without an answer.")
+                .help("On a node without a leader: how long a member has not responded to this node.")
                 .labelNames("member")
                 .callback(callback -> {
                     for (MemberStatus other : reports.snapshot(leaderless.get().orElse(Configuration.NONE), self)) {

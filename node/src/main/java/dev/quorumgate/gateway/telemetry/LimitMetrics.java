@@ -40,7 +40,7 @@ final class LimitMetrics {
                 Limit::used);
         gauge(
                 "quorumgate_rule_limit_usage_ratio",
-                "The used part of a limit in the rules. At 1, new groups or series are refused.",
+                "Fraction of a rule's limit that is in use. At 1, new groups or series are rejected.",
                 limit -> !limit.rule.isEmpty(),
                 limit -> limit.max == 0 ? 1 : (double) limit.used / limit.max);
     }

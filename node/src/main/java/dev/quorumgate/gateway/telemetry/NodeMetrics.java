@@ -49,7 +49,7 @@ public final class NodeMetrics {
     private final RefusalMetrics refusals = new RefusalMetrics(registry);
     private final Counter failedLogins = Counter.builder()
             .name("quorumgate_auth_failures_total")
-            .help("Requests whose password was wrong, or was not checked because of too many guesses.")
+            .help("Requests whose password was wrong, or was not checked because of too many failed attempts.")
             .register(registry);
     private final Summary scrapeWait;
     private final Summary scrapeWrite;
@@ -85,7 +85,8 @@ public final class NodeMetrics {
                 pushSummary("pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.", 1);
         scrapeWait = Summary.builder()
                 .name("quorumgate_scrape_wait_seconds")
-                .help("Time that a scrape waited for a majority to confirm its view, with or without success.")
+                .help(
+                        "Time that a scrape waited for a quorum to confirm that the data is up to date, whether or not it was confirmed.")
                 .quantile(0.5)
                 .quantile(0.99)
                 .register(registry);
@@ -97,7 +98,7 @@ public final class NodeMetrics {
                 .register(registry);
         scrapes = Counter.builder()
                 .name("quorumgate_scrapes_total")
-                .help("Scrapes of pushed metrics by result: current, stale, or refused without a majority.")
+                .help("Scrapes of pushed metrics by result: current, stale, or refused (no quorum).")
                 .labelNames("result")
                 .register(registry);
         for (ScrapeResult result : ScrapeResult.values()) {
@@ -106,8 +107,7 @@ public final class NodeMetrics {
         hiddenFamilyCount = Counter.builder()
                 .name("quorumgate_scrape_hidden_families_total")
                 .help(
-                        "Metric families that a scrape left out, completely or in part: those of the node if a pushed one has"
-                                + " the same name and another type, and those that escaping made equal to others.")
+                        "Metric families omitted from a scrape, completely or in part: node metrics that conflict with a pushed metric of the same name and a different type, and metrics whose names collide after escaping.")
                 .register(registry);
     }
 
@@ -117,18 +117,18 @@ public final class NodeMetrics {
         new ReplicationMetrics(registry, statistics).register();
         gauge(
                 "quorumgate_raft_is_leader",
-                "1 on the leader.",
+                "1 if this node is the leader.",
                 status,
                 now -> now.role() == RaftStatus.Role.LEADER ? 1 : 0);
         gauge(
                 "quorumgate_raft_has_leader",
-                "1 while this node knows a leader.",
+                "1 if this node has a known leader.",
                 status,
                 now -> now.leader().isPresent() ? 1 : 0);
         gauge("quorumgate_raft_term", "Raft term of this node.", status, RaftStatus::term);
         gauge(
                 "quorumgate_raft_commit_index",
-                "Highest log index that this node knows to be on a majority.",
+                "Highest log index that this node knows to be committed.",
                 status,
                 RaftStatus::commitIndex);
         gauge(
@@ -138,23 +138,23 @@ public final class NodeMetrics {
                 RaftStatus::appliedIndex);
         gauge(
                 "quorumgate_raft_snapshot_index",
-                "Log index of the newest snapshot of this node; -1 without one.",
+                "Log index of this node's latest snapshot; -1 if there is none.",
                 status,
                 RaftStatus::snapshotIndex);
         gauge(
                 "quorumgate_raft_voters",
-                "Members with a vote.",
+                "Number of voting members.",
                 status,
                 now -> now.members().voters().size());
         gauge(
                 "quorumgate_raft_non_voters",
-                "Members without a vote.",
+                "Number of non-voting members.",
                 status,
                 now -> now.members().nonVoters().size());
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_tolerance")
-                .help("On the leader: how many more voters may fail before the majority is lost. Voters that have not"
-                        + " answered for 10 s count as failed.")
+                .help(
+                        "On the leader: how many more voters may fail before quorum is lost. Voters that have not responded for 10 s count as failed.")
                 .callback(callback -> status.get()
                         .flatMap(now -> statistics.get().flatMap(done -> FaultTolerance.of(now, done.followers())))
                         .ifPresent(callback::call))
@@ -192,12 +192,12 @@ public final class NodeMetrics {
                 now -> now.byKey().size());
         gauge(
                 "quorumgate_store_series",
-                "Stored series, including the two time series of each group.",
+                "Stored series, including the two push timestamp series of each group.",
                 view,
                 Groups::seriesCount);
         gauge(
                 "quorumgate_store_pushed_series",
-                "Stored series without the two time series of each group, as the web pages count them.",
+                "Stored series without the two push timestamp series of each group, as the web UI counts them.",
                 view,
                 Groups::pushedSeriesCount);
         gauge(
@@ -207,13 +207,12 @@ public final class NodeMetrics {
                 now -> now.byName().size());
         gauge(
                 "quorumgate_store_withheld_families",
-                "Stored families that scrapes leave out, because they contradict earlier ones. Only after pushes"
-                        + " without the consistency check, or from before log format 8.",
+                "Stored metric families that are omitted from scrapes because they conflict with earlier ones. Only caused by pushes without the consistency check, or from before log format 8.",
                 view,
                 Groups::withheldCount);
         gauge(
                 "quorumgate_store_trash_bytes",
-                "Estimated size of the deleted groups that are kept to be restored.",
+                "Estimated size of the deleted groups in the trash.",
                 view,
                 now -> now.history().trash().bytes());
     }
@@ -226,7 +225,7 @@ public final class NodeMetrics {
     public void showDroppedLogLines(LongSupplier count) {
         CounterWithCallback.builder()
                 .name("quorumgate_log_dropped_lines_total")
-                .help("Log lines that were dropped, because standard error was read too slowly.")
+                .help("Log lines that were dropped because stderr was read too slowly.")
                 .callback(callback -> callback.call((double) count.getAsLong()))
                 .register(registry);
     }
@@ -234,7 +233,7 @@ public final class NodeMetrics {
     public void showLastBackup(LastBackup backup) {
         gauge(
                 "quorumgate_backup_timestamp_seconds",
-                "Unix time of the last backup that this node has sent or written completely; 0 without one.",
+                "Unix time of the last backup that this node has sent or written completely; 0 if there is none.",
                 () -> Optional.of(backup.time().orElse(Instant.EPOCH)),
                 time -> time.toEpochMilli() / 1e3);
     }
@@ -325,7 +324,7 @@ public final class NodeMetrics {
     public MetricFamily staleMark(boolean isStale) {
         return families.gauge(
                 "quorumgate_scrape_stale",
-                "1 in a scrape that no majority has confirmed to be current.",
+                "1 if a quorum did not confirm that this scrape is up to date.",
                 isStale ? 1 : 0);
     }
 
@@ -333,8 +332,7 @@ public final class NodeMetrics {
     public MetricFamily webInfo(String url) {
         return families.gauge(
                 "quorumgate_web_info",
-                "A metric with a constant '1' value labeled by the URL of the web pages: --web.external-url, or else the"
-                        + " address of this scrape.",
+                "A metric with a constant '1' value labeled by the URL of the web UI: --web.external-url, or else the address of this scrape.",
                 1,
                 new Label("url", url));
     }
@@ -370,9 +368,7 @@ public final class NodeMetrics {
                         build.version());
         Info.builder()
                 .name("quorumgate_build_info")
-                .help(
-                        "A metric with a constant '1' value labeled by the version of Quorumgate and of the Java that runs"
-                                + " it.")
+                .help("A metric with a constant '1' value labeled by the Quorumgate and Java versions.")
                 .labelNames("java", "version")
                 .register(registry)
                 .addLabelValues(build.javaVersion(), build.version());

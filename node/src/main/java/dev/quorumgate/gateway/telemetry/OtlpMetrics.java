@@ -17,8 +17,7 @@ final class OtlpMetrics {
         this.points = Counter.builder()
                 .name("quorumgate_otlp_points_total")
                 .help(
-                        "Points in the OTLP exports that this node has answered with a success: accepted, refused, or forgotten"
-                                + " if they added nothing because their sender may have counted before.")
+                        "Data points in successful OTLP export requests to this node: accepted, refused, or forgotten (not added, because their sender may already have been counted).")
                 .labelNames("result")
                 .register(registry);
         count(0, 0, 0); // so that an alert notices the first one
@@ -34,15 +33,15 @@ final class OtlpMetrics {
     void showSenders(Supplier<Senders> latest, LongSupplier bytesMax) {
         gauge(
                 "senders",
-                "Entries that the cluster remembers about the senders of OTLP exports.",
+                "Number of entries in the cluster's table of OTLP senders.",
                 () -> latest.get().byId().size());
         gauge(
                 "sender_memory_bytes",
-                "Estimated size of these entries.",
+                "Estimated size of the table of OTLP senders.",
                 () -> latest.get().bytes());
         gauge(
                 "sender_memory_max_bytes",
-                "Size beyond which the oldest entries are forgotten: --otlp.sender-memory, or less if a member lacks the memory.",
+                "Size above which the oldest OTLP sender entries are evicted: --otlp.sender-memory, or less if a member lacks the memory.",
                 bytesMax);
     }
 

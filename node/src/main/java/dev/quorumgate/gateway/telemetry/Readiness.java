@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 public final class Readiness {
     private static final String DRAINED =
-            "an operator has drained this node; it is ready again after: quorumgate undrain";
+            "an operator has drained this node; to make it ready again, run: quorumgate undrain";
 
     private volatile Optional<String> unreadyBecause = Optional.of("this node is starting");
     private final AtomicBoolean isDrained = new AtomicBoolean();

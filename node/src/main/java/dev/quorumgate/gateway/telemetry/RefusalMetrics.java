@@ -31,7 +31,8 @@ final class RefusalMetrics {
         }
         overLimit = Counter.builder()
                 .name("quorumgate_limit_refusals_total")
-                .help("Pushes that were refused because the stored groups left no room below a quorumgate_limit_max.")
+                .help(
+                        "Pushes that were rejected because the stored groups left too little capacity under a limit (quorumgate_limit_max).")
                 .register(registry);
     }
 

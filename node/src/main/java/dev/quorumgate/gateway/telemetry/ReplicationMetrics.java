@@ -32,11 +32,11 @@ final class ReplicationMetrics {
     void register() {
         counter(
                 "quorumgate_raft_elections_total",
-                "Number of times that this node has got a new leader, including the first one after its start.",
+                "Number of leader changes seen by this node, including the first leader after startup.",
                 ReplicationStatistics::elections);
         counter(
                 "quorumgate_raft_log_syncs_total",
-                "Writes to the Raft log that the disk has confirmed.",
+                "Raft log writes that were synced to disk.",
                 ReplicationStatistics::logSyncs);
         gauge(
                 "quorumgate_raft_longest_apply_seconds",
@@ -44,29 +44,29 @@ final class ReplicationMetrics {
                 now -> Optional.of(seconds(now.longestApply())));
         gauge(
                 "quorumgate_raft_log_sync_median_seconds",
-                "Median time of recent writes to the Raft log, until the disk confirmed them.",
+                "Median disk sync latency of recent Raft log writes.",
                 now -> Optional.of(seconds(now.logSyncMedian())));
         gauge(
                 "quorumgate_raft_log_sync_p99_seconds",
-                "99th percentile of the time of recent writes to the Raft log, until the disk confirmed them. A write that still waits counts at once.",
+                "99th percentile disk sync latency of recent Raft log writes, including a write that is still in progress.",
                 now -> Optional.of(seconds(now.logSyncP99())));
         gauge(
                 "quorumgate_raft_snapshot_timestamp_seconds",
-                "Unix time when the newest snapshot of this node was written; absent without one.",
+                "Unix time when the newest snapshot of this node was written; absent if there is none.",
                 now -> now.snapshotMillis().isEmpty()
                         ? Optional.empty()
                         : Optional.of(now.snapshotMillis().getAsLong() / MILLIS_PER_SECOND));
         gauge(
                 "quorumgate_store_bytes",
-                "Size of the open store of groups, in memory and on disk.",
+                "Size of the live group store, in memory and on disk.",
                 now -> Optional.of((double) now.storeBytes()));
         follower(
                 "quorumgate_raft_follower_lag_entries",
-                "On the leader: log entries that a member has not confirmed.",
+                "On the leader: log entries that a member has not acknowledged.",
                 Follower::getLagEntries);
         follower(
                 "quorumgate_raft_follower_silence_seconds",
-                "On the leader: time since a member last answered.",
+                "On the leader: time since a member last responded.",
                 follower -> follower.getSilenceMillis() / MILLIS_PER_SECOND);
         SummaryWithCallback.builder()
                 .name("quorumgate_raft_commit_seconds")

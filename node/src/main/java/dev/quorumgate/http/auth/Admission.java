@@ -110,7 +110,7 @@ public final class Admission implements AutoCloseable {
     }
 
     private static Decision unauthorized(String address) {
-        logger.debug("no password, or a wrong one, from {}", address);
+        logger.debug("missing or wrong password from {}", address);
         return Decision.deny(Denial.NO_PASSWORD);
     }
 

@@ -106,10 +106,11 @@ public final class Cors {
         if (origins.orElseThrow().names(origin)) {
             return;
         }
-        String unnamed = "--web.cors.origin does not write out the origin " + origin + ", so its pages cannot use ";
+        String unnamed = "--web.cors.origin does not list the origin " + origin
+                + " explicitly, so pages from that origin cannot use ";
         // A page cannot bring a certificate of its own, and browsers differ in when they leave out the user's.
         if (AuthHandler.clientCertificate(Requests.sent(ctx)).isPresent()) {
-            throw new RequestException(Reason.FORBIDDEN, unnamed + "the client certificate of a browser");
+            throw new RequestException(Reason.FORBIDDEN, unnamed + "the browser's client certificate");
         }
         if (!Requests.userNames(ctx).isEmpty() && !followsPreflight(ctx)) {
             throw new RequestException(
@@ -159,6 +160,6 @@ public final class Cors {
     private static String notAllowed(Context ctx) {
         return origin(ctx)
                 .map(origin -> "not stored: --web.cors.origin does not allow pushes from the origin " + origin)
-                .orElse("not stored: the push comes from a page of another site, and has no valid Origin header");
+                .orElse("not stored: the push comes from a page on another site, and has no valid Origin header");
     }
 }

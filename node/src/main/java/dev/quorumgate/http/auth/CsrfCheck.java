@@ -32,15 +32,14 @@ public final class CsrfCheck {
         if (ctx.method().equals(HandlerType.GET) && ctx.header(SITE) == null && isBrowser(ctx)) {
             throw new RequestException(
                     Reason.FORBIDDEN,
-                    "over plain HTTP, a browser does not say which site has caused this request, so it must not change anything; use curl, or POST");
+                    "over plain HTTP, browsers do not report which site triggered a request, so this request is not allowed to change data; use curl, or POST");
         }
         // A proxy may change the host name, so Origin alone decides only where no preflight protects.
         boolean isChecked = ctx.header(SITE) != null || Requests.method(ctx).equals("POST");
         if (isChecked && isForeign(ctx)) {
             throw new RequestException(
                     Reason.FORBIDDEN,
-                    "the request comes from a page of another site. If the node is behind a "
-                            + "proxy that changes the host name, start it with --web.external-url");
+                    "the request comes from a page on another site. If the node is behind a proxy that changes the host name, start it with --web.external-url");
         }
     }
 

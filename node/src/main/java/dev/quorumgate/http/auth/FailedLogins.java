@@ -29,7 +29,7 @@ final class FailedLogins {
                     .addKeyValue("user", user.orElse("(unknown)"))
                     .addKeyValue("source", address)
                     .addKeyValue("total", count)
-                    .log("refused a password; this warning appears at most once a minute");
+                    .log("rejected a password; this warning appears at most once a minute");
         }
     }
 }

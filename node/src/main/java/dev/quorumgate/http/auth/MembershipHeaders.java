@@ -37,8 +37,7 @@ public final class MembershipHeaders {
     public Optional<String> refusal(@Nullable String expected) {
         return "member".equalsIgnoreCase(expected) && cluster.isSingleNode().getAsBoolean()
                 ? Optional.of(
-                        "not stored: this is a single node, but the load balancer expects a member of a cluster; let the"
-                                + " node join the cluster, or configure the balancer for a single node")
+                        "not stored: this is a single node, but the load balancer expects a member of a cluster; join the node to the cluster, or configure the load balancer for a single node")
                 : Optional.empty();
     }
 

@@ -103,7 +103,7 @@ public final class PushRequest {
             throw new InvalidParameterException("body", "the body continues after the end of its JSON object");
         }
         if (pushes.isEmpty()) {
-            throw new InvalidParameterException("pushes", "pushes: expected a list of one push or more");
+            throw new InvalidParameterException("pushes", "pushes: expected a list of one or more pushes");
         }
         return pushes;
     }
@@ -216,7 +216,7 @@ public final class PushRequest {
             case START_ARRAY -> "a list";
             case VALUE_STRING -> "a string";
             case VALUE_NULL -> "null";
-            case VALUE_TRUE, VALUE_FALSE -> "a truth value";
+            case VALUE_TRUE, VALUE_FALSE -> "a boolean";
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "a number";
             default -> "the end";
         };

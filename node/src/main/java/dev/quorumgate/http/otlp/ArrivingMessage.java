@@ -83,7 +83,7 @@ final class ArrivingMessage extends ServerStreamTracer {
             announced.complete(null);
         }
         if (isLast && !isComplete()) {
-            end("the call has ended before its request");
+            end("the call ended before its request was received");
         }
     }
 
@@ -159,7 +159,7 @@ final class ArrivingMessage extends ServerStreamTracer {
 
     @Override
     public void streamClosed(Status status) {
-        end("the call has ended before its request");
+        end("the call ended before its request was received");
     }
 
     /** Gives up, unless the message has arrived. */

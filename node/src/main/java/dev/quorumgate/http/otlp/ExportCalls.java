@@ -155,7 +155,7 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         if (failure instanceof StatusRuntimeException denied) {
             return denied.getStatus();
         }
-        logger.error("internal error while answering an export; please report this", failure);
-        return Status.UNAVAILABLE.withDescription("internal error; the log of this node has the details");
+        logger.error("internal error while handling an export; please report this", failure);
+        return Status.UNAVAILABLE.withDescription("internal error; see this node's log for details");
     }
 }

@@ -38,7 +38,7 @@ public record OtlpReceiver(PushService service) {
 
     /** Returns the answer to {@code traces} or {@code logs}, which SDKs send to the same endpoint by default. */
     static String onlyMetrics(String signal) {
-        return "this gateway takes only metrics; set OTEL_" + signal.toUpperCase(Locale.ROOT)
+        return "this gateway accepts only metrics; set OTEL_" + signal.toUpperCase(Locale.ROOT)
                 + "_EXPORTER=none, or send " + signal + " elsewhere with OTEL_EXPORTER_OTLP_"
                 + signal.toUpperCase(Locale.ROOT) + "_ENDPOINT";
     }

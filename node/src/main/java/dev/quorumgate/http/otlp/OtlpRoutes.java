@@ -30,7 +30,7 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
                             new RequestException(
                                     Reason.UNSUPPORTED_TYPE,
                                     encoding.isEmpty()
-                                            ? "OTLP needs Content-Type: application/x-protobuf or application/json; the text of Prometheus goes to /metrics/job/JOB"
+                                            ? "OTLP needs Content-Type: application/x-protobuf or application/json; send the Prometheus text format to /metrics/job/JOB"
                                             : "this Content-Encoding is not supported; use gzip, or none"));
         }
         ctx.future(() -> receiver.export(client, encoding.get(), body)

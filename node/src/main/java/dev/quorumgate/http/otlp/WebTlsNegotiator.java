@@ -41,7 +41,7 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
         try {
             current = negotiator(state);
         } catch (GeneralSecurityException e) {
-            logger.error("the new certificates are unusable; the port for OTLP keeps the old ones", e);
+            logger.error("the new certificates are unusable; the OTLP port keeps the old ones", e);
         }
     }
 

@@ -35,7 +35,7 @@ public final class PageAsset implements Handler {
     private PageAsset(String name, String type) {
         try (InputStream in = PageAsset.class.getResourceAsStream("/page/" + name)) {
             if (in == null) {
-                throw new IllegalStateException("/page/" + name + " is missing from the program file");
+                throw new IllegalStateException("/page/" + name + " is missing from the JAR file");
             }
             this.content = in.readAllBytes();
         } catch (IOException e) {

@@ -146,7 +146,7 @@ public final class PageRoutes {
 
     private static String missing(Optional<GroupingKey> key) {
         return key.map(it -> "Group " + it + " does not exist. If it was deleted, the trash may still have it.")
-                .orElse("The address of a group has each of its labels once, including job: group?job=some_job");
+                .orElse("A group URL must contain each grouping label once, including job: group?job=some_job");
     }
 
     public void cluster(Context ctx) {

@@ -111,7 +111,7 @@ public final class PageViews {
             // The others may be silent, or this node may be slow to follow them.
             return new Doubt(
                     "Not confirmed.",
-                    "Within " + TIMEOUT.toMillis() + " ms no majority has confirmed that this node is current.");
+                    "A quorum did not confirm within " + TIMEOUT.toMillis() + " ms that this node is up to date.");
         }
         if (!(cause instanceof ReadUnavailableException)) {
             logger.error("a read for a web page failed unexpectedly", cause);
@@ -148,9 +148,9 @@ public final class PageViews {
         notices.addAll(standing(seen));
         if (seen.isCurrent()) {
             refusal.or(() -> cluster.pushesRefused().getAsBoolean()
-                            ? Optional.of("a disk has no room; the cluster page shows which")
+                            ? Optional.of("a disk is nearly full; the Cluster page shows which one")
                             : Optional.empty())
-                    .ifPresent(reason -> notices.add(Notice.error("Pushes are refused:", sentence(reason))));
+                    .ifPresent(reason -> notices.add(Notice.error("Pushes are rejected:", sentence(reason))));
         }
         alarms.forEach(alarm -> notices.add(notice(alarm)));
         return new Frame(

@@ -43,8 +43,7 @@ public final class GroupingKeyPath {
             "\nthe alphabet is the URL-safe one, A-Z a-z 0-9 - and _, with or without"
                     + " = at the end: printf %s VALUE | base64 -w0 | tr +/ -_";
     private static final String NAME_ADVICE =
-            "\nlabel names have letters, digits and underscores, no digit first, and do"
-                    + " not begin with __; other names that do not begin with __ need --push.enable-utf8-names";
+            "\nlabel names consist of letters, digits and underscores, and must not start with a digit or __; other names that do not start with __ need --push.enable-utf8-names";
 
     private final String jobComponent;
     private final boolean jobIsBase64;
@@ -98,7 +97,7 @@ public final class GroupingKeyPath {
             throw new RequestException(
                     Reason.MALFORMED,
                     "too many grouping labels: " + labels.size() + ", the limit is " + GroupingKey.LABELS_MAX
-                            + "\nlabels whose value differs between series belong to the metrics");
+                            + "\nput labels whose value differs between series on the metrics instead");
         }
         List<Label> decoded = new ArrayList<>(labels.size());
         for (Map.Entry<String, String> label : labels.entrySet()) {

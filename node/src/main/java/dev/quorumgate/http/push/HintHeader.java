@@ -25,7 +25,7 @@ final class HintHeader {
                     + shown(key.job()) + "\"";
         }
         if (hint instanceof Hint.NotRestorable) {
-            return "the group cannot be restored, because the trash has no room for it";
+            return "the group cannot be restored, because the trash has no space for it";
         }
         if (hint instanceof Hint.Repeated) {
             return Hint.Repeated.SENTENCE;

@@ -135,7 +135,7 @@ final class PingParser {
         if (looksFailed && isPlain) {
             throw malformed(
                     "the path ends in the label " + quoted(label)
-                            + ", which would report a success. Write /ping/job/JOB/instance/HOST/fail, and give runitor no key; if it is a label, append /0");
+                            + ", which would report a success. Write /ping/job/JOB/instance/HOST/fail, and do not pass a key to runitor; if the label is intended, append /0");
         }
         if (looksFailed || isOfRunitor || MISPLACED_SUFFIX.matcher(label).matches()) {
             doubtfulPart = Optional.of("the label " + quoted(label));

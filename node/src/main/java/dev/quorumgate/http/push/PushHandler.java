@@ -73,7 +73,7 @@ public final class PushHandler {
         if (key.labels().contains(OF_OTLP) && OtlpAnswer.encodingOf(ctx).isPresent()) {
             throw new RequestException(
                     Reason.MALFORMED,
-                    "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT is the address of the gateway alone, and OTEL_SERVICE_NAME sets the job");
+                    "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job");
         }
         return key;
     }

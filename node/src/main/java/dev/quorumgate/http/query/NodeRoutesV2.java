@@ -44,7 +44,7 @@ public final class NodeRoutesV2 {
         // Unlike /-/ready, this does not ask other nodes, so that it always answers.
         Optional<String> unready = readiness
                 .unreadyBecause()
-                .or(() -> known.filter(it -> it.leader().isEmpty()).map(it -> "this node knows no leader"));
+                .or(() -> known.filter(it -> it.leader().isEmpty()).map(it -> "this node has no known leader"));
         JsonAnswer.send(ctx, NodeV2.cluster(nodeName, initialMembers, known, unready, readiness.unhealthyBecause()));
     }
 

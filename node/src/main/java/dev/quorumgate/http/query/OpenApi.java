@@ -22,7 +22,7 @@ public final class OpenApi implements Handler {
     public OpenApi(String base) {
         try (InputStream in = OpenApi.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
-                throw new IllegalStateException(RESOURCE + " is missing from the program file");
+                throw new IllegalStateException(RESOURCE + " is missing from the JAR file");
             }
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             description =

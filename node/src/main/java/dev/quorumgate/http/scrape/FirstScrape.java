@@ -65,7 +65,7 @@ public final class FirstScrape implements Closeable {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             if (isAborted) {
-                throw new IOException("the node stops, or needs the memory");
+                throw new IOException("the node is stopping or needs the memory");
             }
         }
     }

@@ -214,12 +214,11 @@ public final class ScrapeHandler implements Handler {
             return String.valueOf(cause.getMessage());
         }
         if (cause instanceof TimeoutException) {
-            return "no majority confirmed in " + STALE_AFTER_MILLIS
-                    + " ms that this node is current; "
+            return "no majority confirmed in " + STALE_AFTER_MILLIS + " ms that this node is up to date; "
                     + reader.sinceConfirmed()
-                            .map(age -> "it was " + age.toSeconds() + " s ago, which is more than"
-                                    + " --scrape.max-staleness allows")
-                            .orElse("none has since it was started");
+                            .map(age -> "the last confirmation was " + age.toSeconds()
+                                    + " s ago, which is more than --scrape.max-staleness allows")
+                            .orElse("there has been no confirmation since the node started");
         }
         throw new IllegalStateException("a read failed unexpectedly", failure);
     }

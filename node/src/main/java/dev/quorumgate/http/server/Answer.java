@@ -38,7 +38,7 @@ public final class Answer {
         try {
             writing.run();
         } catch (IOException e) {
-            throw new UncheckedIOException("the client does not read the response", e);
+            throw new UncheckedIOException("the client is not reading the response", e);
         }
     }
 

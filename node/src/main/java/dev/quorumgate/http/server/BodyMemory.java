@@ -330,7 +330,8 @@ public final class BodyMemory {
 
     private static RequestException shortage() {
         return new RequestException(
-                Reason.UNAVAILABLE, "other requests use all memory for slow bodies; nothing was stored, send it again");
+                Reason.UNAVAILABLE,
+                "other requests are using all the memory reserved for slow request bodies; nothing was stored, send it again");
     }
 
     public synchronized long usedBytes() {

@@ -19,7 +19,7 @@ public final class Failures {
     private static final Logger logger = LoggerFactory.getLogger(Failures.class);
 
     private static final String CONTEXT = Context.class.getName();
-    private static final String FAULT = "internal error while answering a request; please report this";
+    private static final String FAULT = "internal error while handling a request; please report this";
 
     private Failures() {}
 
@@ -30,7 +30,7 @@ public final class Failures {
     public static void end(Throwable failure, Context ctx) {
         Throwable cause = Futures.cause(failure);
         if (isOfConnection(cause)) {
-            logger.debug("the client at {} disconnected, or does not read its response", Requests.source(ctx), cause);
+            logger.debug("the client at {} disconnected, or is not reading its response", Requests.source(ctx), cause);
             Answer.abort(Requests.sent(ctx));
             return;
         }
@@ -48,7 +48,7 @@ public final class Failures {
         Refusals.send(
                 ctx,
                 500,
-                "internal error; the log of this node has the details. It is unknown whether the request had an effect");
+                "internal error; see this node's log for details. It is unknown whether the request had an effect");
     }
 
     /** Keeps the context of a request for {@link #end(HttpServletResponse, Error)}. */

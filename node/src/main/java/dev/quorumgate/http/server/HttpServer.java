@@ -313,7 +313,7 @@ public final class HttpServer implements Closeable {
     /** A Pushgateway often uses this port already. */
     private static String besideAnother(ListenAddress taken) {
         int next = taken.port() % 65_535 + 1;
-        return ", as by --web.listen-address=" + new ListenAddress(taken.host(), next)
+        return ", for example with --web.listen-address=" + new ListenAddress(taken.host(), next)
                 + ". If a Pushgateway uses it, 'quorumgate import http://localhost:" + taken.port()
                 + "' can then copy its groups";
     }

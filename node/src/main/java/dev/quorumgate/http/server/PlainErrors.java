@@ -33,9 +33,10 @@ final class PlainErrors {
                 ": the request line or the length of the body is invalid; in a path, "
                         + "each % needs two hexadecimal digits, %00 is not allowed, and \"..\" must not lead out of it";
             case HttpStatus.URI_TOO_LONG_414, HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431 ->
-                ": request line and headers" + " may have " + ServerLimits.REQUEST_HEADER_BYTES_MAX + " bytes together";
+                ": request line and headers are limited to " + ServerLimits.REQUEST_HEADER_BYTES_MAX
+                        + " bytes in total";
             case HttpStatus.EXPECTATION_FAILED_417 -> ": only \"Expect: 100-continue\" is supported";
-            case HttpStatus.SERVICE_UNAVAILABLE_503 -> ": this node is stopping; nothing was stored, ask another node";
+            case HttpStatus.SERVICE_UNAVAILABLE_503 -> ": this node is stopping; nothing was stored, try another node";
             default -> "";
         };
     }

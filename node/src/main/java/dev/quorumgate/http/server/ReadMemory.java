@@ -116,7 +116,8 @@ public final class ReadMemory {
         }
         logger.atWarn()
                 .addKeyValue("index", held.view.position().appliedIndex())
-                .log("ended a slow read, because the memory is nearly full and many of its groups have been replaced");
+                .log(
+                        "aborted a slow read because memory is nearly full and many of the groups being read have been replaced");
         try {
             if (!ended.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 logger.debug("an aborted response has not ended yet");

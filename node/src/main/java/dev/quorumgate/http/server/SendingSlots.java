@@ -57,7 +57,7 @@ public final class SendingSlots {
                     .max(Comparator.comparing(Slot::behindNanos))
                     .orElseThrow(() -> new RequestException(
                             Reason.UNAVAILABLE,
-                            "this node sends " + atOnce + " other " + responses + "; try again soon"));
+                            "this node is already sending " + atOnce + " other " + responses + "; try again soon"));
             slowest.abort();
         }
         Slot slot = new Slot(ctx);

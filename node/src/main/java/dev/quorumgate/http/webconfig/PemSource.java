@@ -33,7 +33,7 @@ public record PemSource(Place place, Optional<Path> file, Secret inline) {
         try {
             return Optional.of(reading.read(file.isPresent() ? SmallFile.text(file.get()) : inline.text()));
         } catch (InvalidPemException e) {
-            problems.add(place, file.map(path -> "file '" + path + "' ").orElse("the text here ") + e.getMessage());
+            problems.add(place, file.map(path -> "file '" + path + "' ").orElse("the inline value ") + e.getMessage());
         } catch (IOException e) {
             problems.add(place, String.valueOf(e.getMessage()));
         }

@@ -98,13 +98,13 @@ public final class WebConfigFile implements Closeable {
         if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && problems.isEmpty()) {
             problems.add(
                     Place.beginOf(changed),
-                    "basic_auth_users has no users any more; restart the node to give everybody access");
+                    "basic_auth_users has no users any more; restart the node to disable basic auth");
         }
         if (!problems.isEmpty()) {
             problem = problem(problems);
             logger.error(
                     "the web configuration is invalid; the node keeps the last valid one{}: {}",
-                    before.config().passwords().isEmpty() ? ", which asks for no password" : "",
+                    before.config().passwords().isEmpty() ? ", which does not require basic auth" : "",
                     problems);
             return;
         }

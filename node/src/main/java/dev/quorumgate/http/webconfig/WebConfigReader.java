@@ -87,7 +87,7 @@ record WebConfigReader(Problems<Place> problems) {
     private static String insteadOf(String header) {
         return header.toLowerCase(Locale.ROOT).startsWith("access-control-")
                 ? "to let web pages of other origins push, start the node with --web.cors.origin"
-                : WrittenValues.guess(header, HEADERS.keySet()) + " Possible are " + HEADERS.keySet();
+                : WrittenValues.guess(header, HEADERS.keySet()) + " Allowed headers are " + HEADERS.keySet();
     }
 
     private Optional<WebConfig.RateLimit> rateLimit(Section section) {
@@ -102,7 +102,7 @@ record WebConfigReader(Problems<Place> problems) {
         if (interval.isPresent() && atOnce == 0) {
             problems.add(
                     burst.map(Section.Text::place).orElse(section.place()),
-                    "burst: expected at least 1; without one every request would be refused");
+                    "burst: expected at least 1; otherwise every request would be rejected");
         }
         return interval.map(each -> new WebConfig.RateLimit(each, atOnce));
     }
@@ -120,17 +120,17 @@ record WebConfigReader(Problems<Place> problems) {
             Matcher matcher = BCRYPT.matcher(hash.value());
             int cost = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
             if (name.isEmpty() || name.contains(":")) {
-                problems.add(users.placeOf(name), "a user's name must not be empty or have a colon in it");
+                problems.add(users.placeOf(name), "a username must not be empty or contain a colon");
             } else if (SaltedSha256.isOne(hash.value())) {
                 passwords.put(name, new Secret(hash.value()));
             } else if (cost < BCRYPT_COST_MIN) {
                 problems.add(
                         hash.place(),
-                        "the value is not a bcrypt hash ($2y$…, $2a$… or $2b$…); 'htpasswd -nBC 10 \"\"' makes one");
+                        "the value is not a bcrypt hash ($2y$…, $2a$… or $2b$…); 'htpasswd -nBC 10 \"\"' generates one");
             } else if (cost > BCRYPT_COST_MAX) {
                 problems.add(
                         hash.place(),
-                        "a bcrypt hash of cost " + cost + " takes too long to check; use one of at most "
+                        "a bcrypt hash of cost " + cost + " takes too long to check; use a cost of at most "
                                 + BCRYPT_COST_MAX);
             } else {
                 passwords.put(name, new Secret(matcher.group(1)));

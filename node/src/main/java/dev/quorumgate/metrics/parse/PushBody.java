@@ -134,7 +134,7 @@ public final class PushBody {
             return UnicodeText.of(bytes, length).withLineFeeds();
         } catch (CharacterCodingException e) {
             throw new MalformedPushException(
-                    "the body begins as UTF-16 and continues in another encoding",
+                    "the body starts as UTF-16 and continues in another encoding",
                     "save it as UTF-8, for example with Out-File -Encoding utf8 in PowerShell");
         }
     }

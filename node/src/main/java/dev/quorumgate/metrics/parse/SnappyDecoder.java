@@ -32,8 +32,8 @@ final class SnappyDecoder {
     /** The size of a block of that size that does not compress at all. */
     private static final int CHUNK_SIZE_MAX = CHECKSUM_SIZE + 76490;
 
-    private static final String FRAMED = "Content-Encoding: snappy means the framing format, which begins with sNaPpY,"
-            + " not the block format of remote write";
+    private static final String FRAMED =
+            "Content-Encoding: snappy means the framing format, which starts with sNaPpY, not the block format of remote write";
 
     private final ByteBuffer in;
     private final DecodedBytes out;

@@ -129,7 +129,7 @@ public final class BackupReader implements Closeable {
                 run = List.of();
                 next = 1;
             }
-            case HEADER, PART_NOT_SET -> throw frames.damaged("has a kind that is wrong at this place");
+            case HEADER, PART_NOT_SET -> throw frames.damaged("has a type that is not valid at this position");
         }
     }
 

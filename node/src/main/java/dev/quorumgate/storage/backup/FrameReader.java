@@ -30,7 +30,7 @@ final class FrameReader implements Closeable {
         byte[] magic = BackupFormat.magic();
         byte[] read = in.readNBytes(magic.length);
         if (!Arrays.equals(read, magic)) {
-            throw new DamagedBackupException("this is not a backup of Quorumgate: its beginning is different");
+            throw new DamagedBackupException("this is not a Quorumgate backup: the file signature does not match");
         }
         advance(read);
     }
@@ -93,7 +93,7 @@ final class FrameReader implements Closeable {
         if (bytes.length < length) {
             throw new DamagedBackupException("the backup is damaged: it ends at byte " + position
                     + (position == frameStart ? ", without its last frame" : ", within the frame at byte " + frameStart)
-                    + "; it was cut off while it was written or copied");
+                    + "; it was truncated while it was written or copied");
         }
         return bytes;
     }

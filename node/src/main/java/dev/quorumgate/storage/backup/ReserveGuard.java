@@ -35,7 +35,7 @@ public final class ReserveGuard extends FilterOutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         if (disk.getUsableSpace() - length < freeBytesMin) {
             throw new IOException(
-                    "the folder is on the disk of the data, where backups must leave " + ByteCount.text(freeBytesMin)
+                    "the directory is on the data disk, where backups must leave " + ByteCount.text(freeBytesMin)
                             + " free (twice --storage.reserve); free some space, lower --backup.keep, or use another disk");
         }
         out.write(bytes, offset, length);

@@ -300,7 +300,7 @@ public final class CommandCodec {
                 throw new IOException("it names the origins of its commands, which only the leader may do");
             }
         } catch (RuntimeException e) {
-            throw new IOException("it holds what no node sends: " + e.getMessage(), e);
+            throw new IOException("it contains data that no node sends: " + e.getMessage(), e);
         }
     }
 

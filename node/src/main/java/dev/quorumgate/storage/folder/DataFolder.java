@@ -65,7 +65,7 @@ public final class DataFolder implements Closeable {
         long begun = System.nanoTime();
         Optional<DataFolder> folder = openUnlessInUse(path);
         if (folder.isEmpty() && isHolderStopping(path)) {
-            progress.accept("waiting for process " + holder(path) + " to stop; it uses data folder '" + path + "'");
+            progress.accept("waiting for process " + holder(path) + " to stop; it uses data directory '" + path + "'");
         }
         while (folder.isEmpty() && isHolderStopping(path) && System.nanoTime() - begun < timeout.toNanos()) {
             TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
@@ -105,23 +105,26 @@ public final class DataFolder implements Closeable {
 
     private static IOException unusable(Path path, IOException cause) {
         if (cause instanceof FileAlreadyExistsException || cause instanceof NotDirectoryException) {
-            return new IOException("data folder '" + path + "' is not a folder; choose another --storage.path", cause);
+            return new IOException(
+                    "data directory '" + path + "' is not a directory; choose another --storage.path", cause);
         }
         if (cause instanceof AccessDeniedException) {
             return new IOException(
-                    "data folder '" + path + "' is not writable for user '" + System.getProperty("user.name")
+                    "data directory '" + path + "' is not writable for user '" + System.getProperty("user.name")
                             + "'; change its owner, or choose another --storage.path",
                     cause);
         }
         String reason = FileFailure.describe(cause);
         return new IOException(
-                "cannot use data folder '" + path + "': " + reason + "; choose another --storage.path"
-                        + (reason.contains("Read-only") ? ", or under systemd add the folder to ReadWritePaths=" : ""),
+                "cannot use data directory '" + path + "': " + reason + "; choose another --storage.path"
+                        + (reason.contains("Read-only")
+                                ? ", or under systemd add the directory to ReadWritePaths="
+                                : ""),
                 cause);
     }
 
     private static IOException inUse(Path path) {
-        return new IOException("data folder '" + path + "' is in use by process " + holder(path)
+        return new IOException("data directory '" + path + "' is in use by process " + holder(path)
                 + "; stop it, or give this node its own --storage.path");
     }
 
@@ -195,15 +198,15 @@ public final class DataFolder implements Closeable {
         Path file = DataLayout.identity(path);
         if (!Files.exists(file)) {
             if (!DataLayout.isLogEmpty(path) && Files.isDirectory(DataLayout.raft(path))) {
-                throw new IOException("data folder '" + path + "' has a log but no file '" + DataLayout.IDENTITY
-                        + "'; put that file back, or use an empty folder");
+                throw new IOException("data directory '" + path + "' has a log but no file '" + DataLayout.IDENTITY
+                        + "'; put that file back, or use an empty directory");
             }
             return Optional.empty();
         }
         Identity identity = NodeIdentityFile.parse(readLines(file), file);
         if (identity.founded() && !Files.isDirectory(DataLayout.raft(path))) {
-            throw new IOException("data folder '" + path + "' of node '" + identity.node() + "' has lost its log ('"
-                    + DataLayout.RAFT + "'); put it back, or remove the member and use an empty folder");
+            throw new IOException("data directory '" + path + "' of node '" + identity.node() + "' has lost its log ('"
+                    + DataLayout.RAFT + "'); put it back, or remove the member and use an empty directory");
         }
         return Optional.of(identity);
     }

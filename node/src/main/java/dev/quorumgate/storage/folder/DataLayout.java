@@ -11,9 +11,7 @@ import java.util.stream.Stream;
 public final class DataLayout {
     /** What to do about an unusable snapshot. */
     public static final String SNAPSHOT_REMEDY =
-            "Stop another member, copy its newest folder 'raft/*/sm/snapshot.*' to the same"
-                    + " place here, and start both; or start it with an empty data"
-                    + " folder and --cluster.join added to its flags, and have it take its own place: quorumgate member replace";
+            "Stop another member, copy its newest directory 'raft/*/sm/snapshot.*' to the same place here, and start both; or start this node with an empty data directory and --cluster.join added to its flags, and replace the old member with it: quorumgate member replace";
 
     static final String IDENTITY = "identity";
     static final String RAFT = "raft";
@@ -56,8 +54,9 @@ public final class DataLayout {
     /** The folder of the log may exist without one, because it has its own disk, or after a crash in the first start. */
     static boolean isLogEmpty(Path storage) throws IOException {
         if (Files.isSymbolicLink(raft(storage)) && Files.notExists(raft(storage))) {
-            throw new IOException("'" + raft(storage)
-                    + "' is a link to a folder that does not exist; mount the disk of the log, or create that folder");
+            throw new IOException(
+                    "'" + raft(storage)
+                            + "' is a link to a directory that does not exist; mount the Raft log disk, or create that directory");
         }
         return Files.isDirectory(raft(storage))
                 && namesIn(raft(storage), Set.of(OF_A_NEW_DISK, RESTORING)).isEmpty();

@@ -27,8 +27,9 @@ final class NodeIdentityFile {
     static Identity parse(Map<String, String> lines, Path file) throws IOException {
         @Nullable String format = lines.get("format");
         if (format == null) {
-            throw new IOException("'" + file + "' is damaged: it names no format; put back a copy of it, or begin with"
-                    + " another --storage.path");
+            throw new IOException(
+                    "'" + file
+                            + "' is damaged: it has no format version; put back a copy of it, or start with another --storage.path");
         }
         if (!format.equals(FOUNDERS_FORMAT) && !format.equals(FORMAT)) {
             throw new IOException("'" + file + "' has format " + format + ", this program reads up to " + FORMAT

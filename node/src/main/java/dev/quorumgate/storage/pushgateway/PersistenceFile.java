@@ -116,7 +116,9 @@ public final class PersistenceFile implements Closeable {
             gob.skip(groups.key()); // it repeats the labels
             return Optional.of(new GroupParts().read(groups.element()));
         } catch (GobInput.MalformedException e) {
-            String kind = groups == null ? " is cut off, damaged, or not a file of a Pushgateway: " : " is damaged: ";
+            String kind = groups == null
+                    ? " is truncated, damaged, or not a Pushgateway persistence file: "
+                    : " is damaged: ";
             throw new IOException(name + kind + e.getMessage(), e);
         }
     }

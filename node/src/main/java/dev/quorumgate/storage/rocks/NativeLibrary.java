@@ -32,7 +32,7 @@ final class NativeLibrary {
             loadFromFolder(folder);
             RocksDB.loadLibrary();
         } catch (UnsatisfiedLinkError | RuntimeException e) {
-            throw new IOException("cannot load the native library of RocksDB: " + cause(folder, e), e);
+            throw new IOException("cannot load the RocksDB native library: " + cause(folder, e), e);
         }
         loaded = true;
     }
@@ -40,7 +40,7 @@ final class NativeLibrary {
     private static String cause(Path folder, Throwable failure) {
         if (RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb")) != null) {
             return failure.getMessage() + ". Either '" + folder + "' or '" + System.getProperty("java.io.tmpdir")
-                    + "' must have free space and be mounted without noexec; the Java option -Djava.io.tmpdir sets another folder";
+                    + "' must have free space and be mounted without noexec; the Java option -Djava.io.tmpdir sets another directory";
         }
         return Environment.isMuslLibc()
                 ? "this package needs glibc, but this system has musl, as Alpine does; use the Docker image, or a Linux with glibc"

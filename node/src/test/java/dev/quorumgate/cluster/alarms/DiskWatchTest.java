@@ -82,7 +82,7 @@ class DiskWatchTest {
         assertThat(board.all()).singleElement().satisfies(alarm -> {
             assertThat(alarm.kind()).isEqualTo(Alarm.Kind.NOSPACE);
             assertThat(alarm.member()).isEqualTo("n1");
-            assertThat(alarm.detail()).startsWith("12 MiB are free on the disk of '/data', 64 MiB are to be kept free");
+            assertThat(alarm.detail()).startsWith("12 MiB are free on the disk of '/data', 64 MiB must stay free");
         });
 
         check(RESERVE * 3 / 2 - 1, 9);
@@ -107,7 +107,7 @@ class DiskWatchTest {
                 .singleElement()
                 .asString()
                 .startsWith("stops: 15 MiB are free on the disk of '/data'")
-                .endsWith("free some space, give it a larger disk, or set a smaller --storage.reserve, then start this"
+                .endsWith("free some space, use a larger disk, or set a smaller --storage.reserve, then start this"
                         + " node again");
     }
 

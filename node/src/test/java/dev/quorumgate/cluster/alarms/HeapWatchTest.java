@@ -229,7 +229,7 @@ class HeapWatchTest {
                 .singleElement()
                 .extracting(Alarm::detail)
                 .asString()
-                .contains("78 ", "until that is below 75 ");
+                .contains("78 ", "until usage is below 75 ");
         assertThat(alarms).isOne();
     }
 

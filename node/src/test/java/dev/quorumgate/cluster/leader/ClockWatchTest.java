@@ -30,7 +30,7 @@ class ClockWatchTest {
         assertThat(board.all()).singleElement().satisfies(alarm -> {
             assertThat(alarm.kind()).isEqualTo(Alarm.Kind.CLOCK_SKEW);
             assertThat(alarm.member()).isEqualTo("n2");
-            assertThat(alarm.detail()).startsWith("its clock is 2.3 s ahead of that of n1, which leads;");
+            assertThat(alarm.detail()).startsWith("its clock is 2.3 s ahead of the clock of the leader, n1;");
         });
         assertThat(watch.isRight("n2")).isFalse();
         assertThat(watch.isRight("n3")).isTrue();
@@ -42,7 +42,8 @@ class ClockWatchTest {
         compare("n2", -100, QUICK, 2);
         assertThat(board.all())
                 .singleElement()
-                .satisfies(alarm -> assertThat(alarm.detail()).startsWith("its clock is 0.7 s behind that of n1"));
+                .satisfies(alarm ->
+                        assertThat(alarm.detail()).startsWith("its clock is 0.7 s behind the clock of the leader, n1"));
 
         compare("n2", -100, QUICK, 1);
 

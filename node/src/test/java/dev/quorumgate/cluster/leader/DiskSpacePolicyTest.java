@@ -57,8 +57,8 @@ class DiskSpacePolicyTest {
 
         assertThat(refusal)
                 .contains(
-                        "the disk of n2 (12 MiB free, 64 MiB are to be kept free) is nearly full, and nothing is heard of"
-                                + " n3; free some space there. Scrapes and deletions go on");
+                        "the disk of n2 (12 MiB free, 64 MiB must stay free) is nearly full, and there is no response from"
+                                + " n3; free some space there. Scrapes and deletions still work");
     }
 
     @Test
@@ -70,7 +70,7 @@ class DiskSpacePolicyTest {
 
         assertThat(DiskSpacePolicy.refusal(voters))
                 .contains(
-                        "the memory of n2 is nearly full; delete groups or series, or give all members more (the memory limit of the container, or else -Xmx in QUORUMGATE_JAVA_OPTS). Scrapes and"
-                                + " deletions go on");
+                        "the memory of n2 is nearly full; delete groups or series, or give all members more memory (the container memory limit, or -Xmx in QUORUMGATE_JAVA_OPTS). Scrapes and"
+                                + " deletions still work");
     }
 }

@@ -38,7 +38,7 @@ class ClusterViewTest {
     void explainsWhyAMemberIsSilent() {
         ClusterView view = gathered(Map.of("n1", SampleReport.of("n1").configuration(OLDER)));
 
-        assertThat(view.silent()).containsExactly(Map.entry(NodeId.of("n2"), "no answer from n2"));
+        assertThat(view.silent()).containsExactly(Map.entry(NodeId.of("n2"), "no response from n2"));
         assertThat(view.safety().describe()).isEqualTo("2 voters, 1 healthy: no majority, nothing can be stored");
         assertThat(view.pushesRefusedBecause(false)).contains("no majority confirms a leader");
     }
@@ -50,7 +50,8 @@ class ClusterViewTest {
                 "n2", SampleReport.of("n2").configuration(OLDER).alarm(Alarm.Kind.NOSPACE, "full")));
 
         assertThat(view.safety().hasMajority()).isTrue();
-        assertThat(view.safety().describe()).isEqualTo("2 voters, 1 healthy: too few have disk space for pushes");
+        assertThat(view.safety().describe())
+                .isEqualTo("2 voters, 1 healthy: too few members have disk space for pushes");
     }
 
     @Test
@@ -95,7 +96,7 @@ class ClusterViewTest {
         SampleReport answer = answers.get(member.name());
         return answer == null
                 ? CompletableFuture.failedFuture(new SilentMemberException(
-                        member.name(), member.adminAddress(), "no answer from " + member.name()))
+                        member.name(), member.adminAddress(), "no response from " + member.name()))
                 : CompletableFuture.completedFuture(answer.build());
     }
 }

@@ -57,8 +57,9 @@ class QuorumChangeTest {
     @Test
     void explainsTheLimitsOfASafeChange() {
         assertThat(change("1", "1 2").note())
-                .contains("from now on losing either voter stops the cluster; go on to three");
-        assertThat(change("1 2 3", "1 2 3 4").note()).contains("4 voters tolerate no more failures than 3; go on to 5");
+                .contains("from now on losing either voter stops the cluster; add a third voter");
+        assertThat(change("1 2 3", "1 2 3 4").note())
+                .contains("4 voters tolerate no more failures than 3; increase the number of voters to 5");
         assertThat(change("1 2", "1 2 3").note()).isEmpty();
     }
 

@@ -166,7 +166,7 @@ class FirstStartTest {
         Node second = new Node("n2", members);
         CompletableFuture<Void> started = CompletableFuture.allOf(first.start(), second.start());
         await().until(() -> first.waiting.stream()
-                .anyMatch(text -> text.startsWith("the first start waits for n3 to answer at 127.0.0.1:")));
+                .anyMatch(text -> text.startsWith("bootstrap is waiting for n3 to respond at 127.0.0.1:")));
         assertThat(started).isNotDone();
 
         new Node("n3", members).start().join();
@@ -186,7 +186,7 @@ class FirstStartTest {
         }
         List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
         await().until(() -> nodes.get(0).waiting.stream()
-                .anyMatch(text -> text.startsWith("the first start waits for n5 to answer at 127.0.0.1:")));
+                .anyMatch(text -> text.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:")));
         assertThat(started).noneMatch(CompletableFuture::isDone);
 
         nodes.add(new Node("n5", members));
@@ -247,8 +247,8 @@ class FirstStartTest {
         assertThatThrownBy(() -> old.firstStart.requireKnown(name -> true))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("'n2' at ")
-                .hasMessageContaining(" knows member 'n1' by another data folder (")
-                .hasMessageContaining("Put the data folder back that 'n1' had last")
+                .hasMessageContaining(" knows member 'n1' by a different data directory (")
+                .hasMessageContaining("Put back the data directory that 'n1' last used")
                 .hasMessageContaining("quorumgate member replace n1");
     }
 
@@ -284,7 +284,7 @@ class FirstStartTest {
         Node old = new Node("n1", members);
 
         assertThatThrownBy(() -> old.firstStart.requireKnown(name -> true))
-                .hasMessageContaining("knows member 'n1' by another data folder (new) than this one (old)");
+                .hasMessageContaining("knows member 'n1' by a different data directory (new) than this one (old)");
     }
 
     @Test
@@ -304,7 +304,7 @@ class FirstStartTest {
         for (Member member : members.all()) {
             try (DataFolder restored = DataFolder.open(temp.resolve(member.name()))) {
                 restored.mark(DataFolder.Identity.restored(
-                        member.name(), "restored", "folder of " + member.name(), members.canonical()));
+                        member.name(), "restored", "directory of " + member.name(), members.canonical()));
             }
         }
         List<Node> nodes = new ArrayList<>();
@@ -314,7 +314,7 @@ class FirstStartTest {
         List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
         await().untilAsserted(() -> assertThat(nodes)
                 .allSatisfy(node -> assertThat(node.waiting)
-                        .anyMatch(text -> text.startsWith("the first start waits for n5 to answer at 127.0.0.1:"))));
+                        .anyMatch(text -> text.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:"))));
         assertThat(started).noneMatch(CompletableFuture::isDone);
 
         new Node("n5", members).start().join();
@@ -330,7 +330,7 @@ class FirstStartTest {
 
         assertThatThrownBy(() -> wiped.start().join())
                 .hasMessageContaining("member 'n3' is known to 'n")
-                .hasMessageContaining("' by another data folder")
+                .hasMessageContaining("' with a different data directory")
                 .hasMessageContaining("must not vote again under its old name");
     }
 
@@ -349,7 +349,7 @@ class FirstStartTest {
         Node wiped = new Node("n3", members);
 
         assertThatThrownBy(() -> wiped.start().join())
-                .hasMessageContaining("belongs to a cluster that began without this data folder")
+                .hasMessageContaining("belongs to a cluster that was bootstrapped without this data directory")
                 .hasMessageContaining("quorumgate member replace n3");
     }
 
@@ -366,10 +366,11 @@ class FirstStartTest {
         CompletableFuture<Void> started = wiped.start();
 
         await().until(() -> wiped.waiting.stream()
-                .anyMatch(text -> text.startsWith("the first start waits for n1 to answer at 127.0.0.1:")));
+                .anyMatch(text -> text.startsWith("bootstrap is waiting for n1 to respond at 127.0.0.1:")));
         assertThat(started).isNotDone();
         new Node("n1", members);
-        assertThatThrownBy(started::join).hasMessageContaining("member 'n3' is known to 'n1' by another data folder");
+        assertThatThrownBy(started::join)
+                .hasMessageContaining("member 'n3' is known to 'n1' with a different data directory");
     }
 
     @Test
@@ -389,11 +390,11 @@ class FirstStartTest {
         });
         greeting.start();
         await().untilAsserted(() -> assertThat(trouble)
-                .anySatisfy(text -> assertThat(text).startsWith("member 'n3' has another data folder")));
+                .anySatisfy(text -> assertThat(text).startsWith("member 'n3' has a different data directory")));
         greeting.interrupt();
         greeting.join();
 
-        assertThatThrownBy(() -> wiped.start().join()).hasMessageContaining("by another data folder");
+        assertThatThrownBy(() -> wiped.start().join()).hasMessageContaining("with a different data directory");
     }
 
     @Test
@@ -419,7 +420,7 @@ class FirstStartTest {
 
         assertThatThrownBy(() -> second.start().join())
                 .hasMessageContaining("'n1' at ")
-                .hasMessageContaining("belongs to another cluster of the same members");
+                .hasMessageContaining("belongs to another cluster with the same members");
     }
 
     @Test
@@ -429,8 +430,8 @@ class FirstStartTest {
         Node third = new Node("n3", members);
 
         assertThatThrownBy(() -> third.start().join())
-                .hasMessageContaining("member 'n2' is said to be at 127.0.0.1:")
-                .hasMessageContaining("but 'n1' answers there; correct --cluster.initial-members");
+                .hasMessageContaining("member 'n2' is configured at 127.0.0.1:")
+                .hasMessageContaining("but 'n1' responds there; correct --cluster.initial-members");
     }
 
     @Test
@@ -441,7 +442,7 @@ class FirstStartTest {
         Node namesake = new Node("n1", members);
 
         assertThatThrownBy(() -> namesake.start().join())
-                .hasMessageContaining("calls itself 'n1' as well; each member needs its own --cluster.node-id");
+                .hasMessageContaining("is also named 'n1'; each member needs its own --cluster.node-id");
     }
 
     private List<Node> founded() throws IOException {

@@ -228,8 +228,7 @@ class RaftNodeTest {
                 .isInstanceOfSatisfying(
                         ProposeResult.Unreadable.class,
                         unreadable -> assertThat(unreadable.reason())
-                                .startsWith(
-                                        "node n1, which leads, cannot read it: it has format 99, this node reads up to")
+                                .startsWith("the leader, n1, cannot read it: it has format 99, this node reads up to")
                                 .endsWith("; upgrade it, its data is intact"));
         assertThat(append(TestPushes.put(TestPushes.key("a")))).isEqualTo(Outcome.ACCEPTED);
     }

@@ -35,14 +35,15 @@ class PresenceTest {
     @Test
     void refusesWhileAMajorityMayBeAlive() {
         assertThat(objection("", Kind.ANSWERS, Kind.LISTENS, Kind.SILENT, Kind.LISTENS, Kind.SILENT))
-                .startsWith("the cluster may be running: n1 answers; n2 listens, but cannot be asked: why; n4 listens")
+                .startsWith(
+                        "the cluster may be running: n1 answers; n2 is listening, but cannot be queried: why; n4 is listening")
                 .contains("--tls-ca-file");
     }
 
     @Test
     void countsTheAvailableFolders() {
         assertThat(objection("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT))
-                .startsWith("with the nodes of these folders the cluster has a majority again: n1 answers; n2 answers");
+                .startsWith("the nodes that own these directories can restore quorum: n1 answers; n2 answers");
         assertThat(objection("", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
                 .isEmpty();
     }

@@ -55,7 +55,8 @@ class RecoveryPlanTest {
         assertThat(plan.isMajorityHere()).isFalse();
         assertThat(plan.holdsAllAcknowledged()).isFalse();
         assertThat(plan.majority()).isEqualTo(2);
-        assertThat(plan.loss()).isEqualTo("what only n1, n3 had after entry 100; it is unknown how much, if anything");
+        assertThat(plan.loss())
+                .isEqualTo("any entries that only n1, n3 had after entry 100; it is unknown how much, if anything");
     }
 
     @Test
@@ -110,7 +111,7 @@ class RecoveryPlanTest {
 
         assertThat(plan.isMajorityHere()).isFalse();
         assertThat(plan.holdsAllAcknowledged()).isFalse();
-        assertThat(plan.loss()).startsWith("what only n2, n3 had after entry 100");
+        assertThat(plan.loss()).startsWith("any entries that only n2, n3 had after entry 100");
         assertThat(plan(
                                 withConfiguration(survey("n1", 3, 100), exchange),
                                 withConfiguration(survey("n2", 3, 99), exchange))
@@ -125,8 +126,9 @@ class RecoveryPlanTest {
 
         assertThatThrownBy(() -> plan(survey("n1", 3, 1), withIdentity(other, foreign)))
                 .isInstanceOf(RefusedForSafetyException.class)
-                .hasMessage("the folders belong to different clusters: '/data/n1' to c1, '/data/n2' to c2; use those "
-                        + "of one cluster");
+                .hasMessage(
+                        "the directories belong to different clusters: '/data/n1' to c1, '/data/n2' to c2; use those "
+                                + "of one cluster");
     }
 
     private static RecoveryPlan plan(FolderSummary... surveys) throws RefusedForSafetyException {

@@ -153,9 +153,9 @@ class RecoveryTest {
         WorkingCopy.delete(data);
 
         assertThatThrownBy(this::plan)
-                .hasMessage("there is no data folder '" + data + "', but '" + copy
+                .hasMessage("there is no data directory '" + data + "', but '" + copy
                         + "': a recovery was interrupted after it"
-                        + " had moved the folder aside. Put it back (mv " + copy + " " + data
+                        + " had moved the directory aside. Put it back (mv " + copy + " " + data
                         + "), and recover it again");
     }
 
@@ -190,7 +190,10 @@ class RecoveryTest {
         RecoveryPlan plan = plan();
 
         assertThat(plan.isMajorityHere()).isFalse();
-        assertThat(plan.best().damage()).singleElement().asString().contains("has never taken part with this folder");
+        assertThat(plan.best().damage())
+                .singleElement()
+                .asString()
+                .contains("never participated in the cluster with this directory");
     }
 
     @Test
@@ -239,7 +242,7 @@ class RecoveryTest {
         RecoveryPlan plan = plan();
 
         assertThat(plan.last()).isEqualTo(new LogPosition(99, Long.parseLong(index)));
-        assertThat(plan.best().damage()).singleElement().asString().contains("the one before it of term 99");
+        assertThat(plan.best().damage()).singleElement().asString().contains("the previous entry has term 99");
     }
 
     @Test

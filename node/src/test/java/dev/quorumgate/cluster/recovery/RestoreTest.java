@@ -210,7 +210,7 @@ class RestoreTest {
         Files.createSymbolicLink(Files.createDirectory(storage).resolve("raft"), folder.resolve("unmounted"));
 
         assertThatThrownBy(() -> run(Restore.alone(file, storage, N1), isAtStart))
-                .hasMessageContaining("mount the disk of the log");
+                .hasMessageContaining("mount the Raft log disk");
     }
 
     private void run(Restore restore, boolean isAtStart) throws IOException {

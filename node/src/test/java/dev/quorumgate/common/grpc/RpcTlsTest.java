@@ -167,9 +167,7 @@ class RpcTlsTest {
 
         assertThat(reasonOfFailure(Optional.of(managers(strangers, "s"))))
                 .hasValueSatisfying(reason -> assertThat(reason)
-                        .contains(
-                                "the certificate of CN=n1, issued by CN=test authority",
-                                "is not signed by an authority"));
+                        .contains("the certificate of CN=n1, issued by CN=test authority", "is not signed by a CA"));
     }
 
     @Test
@@ -182,7 +180,7 @@ class RpcTlsTest {
                 List.of(new Admins().bindService()));
 
         assertThat(reasonOfFailure(Optional.of(managers(members, "n2"))))
-                .hasValue("the certificate of CN=elsewhere is not for 127.0.0.1: it has the names [10.9.9.9]");
+                .hasValue("the certificate of CN=elsewhere is not valid for 127.0.0.1: it has the names [10.9.9.9]");
     }
 
     @Test

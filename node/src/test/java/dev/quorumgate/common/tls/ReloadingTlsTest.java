@@ -55,10 +55,10 @@ class ReloadingTlsTest {
         assertThatThrownBy(() -> ReloadingTls.open(authority.files("expired")))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
-                        "file '.*expired.crt' would be refused by all others: the certificate of CN=expired expired on \\S+");
+                        "file '.*expired.crt' would be rejected by all other nodes: the certificate of CN=expired expired on \\S+");
         assertThatThrownBy(() -> ReloadingTls.open(ofAnother))
                 .hasMessageContaining("the certificate of CN=n1, issued by CN=test authority ")
-                .hasMessageContaining(", is not signed by an authority in '" + authority.authorities() + "'");
+                .hasMessageContaining(", is not signed by a CA in '" + authority.authorities() + "'");
         assertThatThrownBy(() -> ReloadingTls.open(noPair))
                 .hasMessageContaining("the private key does not belong to the certificate for CN=n1");
         assertThatThrownBy(() -> ReloadingTls.open(authority.files("n9")))
@@ -110,7 +110,7 @@ class ReloadingTlsTest {
         assertThatThrownBy(() -> managers.trust().checkClientTrusted(stranger, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("the certificate of CN=n3, issued by")
-                .hasMessageContaining("is not signed by an authority in");
+                .hasMessageContaining("is not signed by a CA in");
 
         Files.writeString(
                 files.authorities(), Files.readString(files.authorities()) + Files.readString(another.authorities()));

@@ -19,9 +19,9 @@ class MemoryBudgetTest {
             two.take(40);
 
             assertThatThrownBy(() -> one.take(1))
-                    .hasMessage("other requests use 40 bytes of memory for their bodies; try again soon");
+                    .hasMessage("other requests are using 40 bytes of memory for their bodies; try again soon");
             assertThatThrownBy(() -> two.take(1))
-                    .hasMessage("other requests use 60 bytes of memory for their bodies; try again soon");
+                    .hasMessage("other requests are using 60 bytes of memory for their bodies; try again soon");
         }
     }
 
@@ -60,7 +60,7 @@ class MemoryBudgetTest {
             assertThatThrownBy(() -> large.take(1))
                     .isInstanceOf(RequestException.class)
                     .hasMessageStartingWith(
-                            "the request may need 201 bytes of memory, and this node has 200 for one; push less");
+                            "the request may need 201 bytes of memory, and this node allows 200 per request; push less");
             assertThatThrownBy(() -> small.take(2)).isInstanceOf(RequestException.class);
         }
         try (MemoryBudget.Share next = budget.share()) {

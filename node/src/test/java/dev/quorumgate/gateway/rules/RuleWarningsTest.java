@@ -16,7 +16,7 @@ class RuleWarningsTest {
             rules: [{match: 'job=~"etl-*"', max_groups: 1}]                                   | not a wildcard
             rules: [{match: '__name__="m"', max_groups: 1}]                                   | not metrics
             access: [{user: '*', may: push}]                                                  | no user may scrape
-            access: [{user: ann, may: admin}]                                                 | cannot log in
+            access: [{user: ann, may: admin}]                                                 | cannot authenticate
             """)
     void warnsAboutProbableMistakes(String yaml, String warning) throws InvalidRulesException {
         assertThat(RuleWarnings.of(
@@ -43,6 +43,6 @@ class RuleWarningsTest {
         assertThat(RuleWarnings.of(RulesParser.parse("access: [{user: a, may: push}]"), Rules.NONE, Map.of()))
                 .singleElement()
                 .asString()
-                .contains("every client may do everything");
+                .contains("every client has all permissions");
     }
 }

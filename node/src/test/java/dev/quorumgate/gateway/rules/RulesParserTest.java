@@ -16,7 +16,7 @@ class RulesParserTest {
             rule: []                                       | 1:1: 'rule' is unknown; expected one of [rules, access]
             access:                                        | 1:1: access: the value is missing
             access: []                                     | 1:1: access: expected at least one user
-            rules: [x]                                     | 1:9: rules: expected keys with values
+            rules: [x]                                     | 1:9: rules: expected a mapping
             rules: [{expire_after: 1h}]                    | 1:9: match: this key is required
             rules: [{match: '{}'}]                         | 1:10: match: the rule sets nothing
             rules: [{match: {job="a"}, max_groups: 1}]     | 1:10: match: put the matchers in single quotes
@@ -28,7 +28,7 @@ class RulesParserTest {
             rules: [{match: '{}', gauges: sum}]            | 1:23: gauges: this key needs 'aggregate: true'
             rules: [{match: '{}', schedule: '0 3 * *'}]    | 1:33: schedule: expected five fields
             rules: [{match: '{}', schedule: '0 0 30 2 *'}] | 1:33: schedule: this day does not occur
-            rules: [{match: '{}', schedule: @daily}]       | 1:33: this is not YAML: a value must not begin with @
+            rules: [{match: '{}', schedule: @daily}]       | 1:33: this is not valid YAML: a value must not start with @
             rules: [{match: '{}', timezone: UTC}]          | 1:23: timezone: this key needs schedule
             rules: [{match: '{}', schedule: '@daily', timezone: CEST}]      | 1:53: timezone: expected the name of a time zone
             rules: [{match: '{}', schedule: '@daily', expected_every: 1h}]  | 1:23: schedule: a rule takes either
@@ -41,7 +41,7 @@ class RulesParserTest {
             rules: [{match: '{}', run_labels: }]           | 1:23: run_labels: the value is missing
             access: [{user: a, match: '', may: push}]      | 1:20: match: the value is missing
             access: [{user: a, may: [psh]}]                | 1:26: may: expected one of [push, delete, scrape, admin], got 'psh'
-            access: [{user: *}]                            | 1:18: this is not YAML: a value that begins with *
+            access: [{user: *}]                            | 1:18: this is not valid YAML: a value that starts with *
             access: [{user: a}]                            | 1:10: may: expected at least one of
             """)
     void reportsAMistakeAtItsPlace(String yaml, String message) {
@@ -80,6 +80,6 @@ class RulesParserTest {
                 .hasMessageContaining("at most 200");
         assertThatThrownBy(
                         () -> RulesParser.parse("rules:\n" + "- {match: 'job=~\"a{900}\"', max_groups: 1}\n".repeat(6)))
-                .hasMessageContaining("too large together");
+                .hasMessageContaining("too large in total");
     }
 }

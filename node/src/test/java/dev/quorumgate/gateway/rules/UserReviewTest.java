@@ -15,13 +15,13 @@ class UserReviewTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             etl     |         | none       | true  | has no users, and every client gets 403
-            * etl   |         | none       | true  | every client gets only the rights of '*'
-            elt     | etl     | none       | true  | "elt" cannot log in, because the web configuration has passwords for "etl"
+            * etl   |         | none       | true  | every client gets only the permissions of '*'
+            elt     | etl     | none       | true  | "elt" cannot authenticate, because the web configuration has basic auth for "etl"
             elt ops | etl ops | none       | true  | and "etl" gets 403
-            * elt   | etl     | none       | true  | "etl" gets only the rights of '*'
+            * elt   | etl     | none       | true  | "etl" gets only the permissions of '*'
             etl     |         | unverified | true  | client_auth_type does not verify certificates
-            host1   | etl     | verified   | true  | the names in client certificates do not count
-            etl old | etl     | none       | false | "old" cannot log in
+            host1   | etl     | verified   | true  | the names in client certificates are ignored
+            etl old | etl     | none       | false | "old" cannot authenticate
             etl     | etl ops | none       | false | "ops" gets 403
             """)
     void namesTheCause(String access, String passwords, String certificates, boolean locksOut, String text) {

@@ -60,8 +60,8 @@ class CronTest {
             0 0 3 * * *            | Quartz or Spring
             0 0 3 ? * 2-6 | 2-6 there is mon-fri here
             cron(0 12 ? * 2 *) | AWS counts Sunday as 1
-            0 12 ? * 2 * | the cron of AWS
-            H 2 * * * | Jenkins, whose H is a hash
+            0 12 ? * 2 * | AWS cron syntax
+            H 2 * * * | Jenkins cron syntax, where H is a hash
             @every 1h | expected_every: 1h
             0 3 * * * backup.sh | got 6
             daily Europe/Berlin | with the key timezone
@@ -69,19 +69,19 @@ class CronTest {
             *:*/15 | a step such as 0/5
             @reboot                | or @daily
             CRON_TZ=UTC 0 3 * * *  | with the key timezone
-            60 * * * *             | '60' is no minute; write 0 to 59
-            */0 * * * *            | '*/0' is no minute
+            60 * * * *             | '60' is not a valid minute; write 0 to 59
+            */0 * * * *            | '*/0' is not a valid minute
             */90 * * * *           | a step up to */60
-            1,,2 * * * *           | '' is no minute
-            9999999999 * * * *     | is no minute
-            0 24 * * *             | '24' is no hour
+            1,,2 * * * *           | '' is not a valid minute
+            9999999999 * * * *     | is not a valid minute
+            0 24 * * *             | '24' is not a valid hour
             0 22-2 * * *           | a rising range
-            0 0 0 * *              | '0' is no day of the month; write 1 to 31
-            0 0 15W * *               | is no day of the month
-            0 0 * 13 *             | '13' is no month
-            0 0 * * 8              | '8' is no day of the week
+            0 0 0 * *              | '0' is not a valid day of the month; write 1 to 31
+            0 0 15W * *               | is not a valid day of the month
+            0 0 * 13 *             | '13' is not a valid month
+            0 0 * * 8              | '8' is not a valid day of the week
             0 0 * * monday         | a name such as mon
-            0 0 * * 1#2            | '1#2' is no day of the week
+            0 0 * * 1#2            | '1#2' is not a valid day of the week
             0 0 30 2 *             | does not occur
             0 0 31 apr,jun *       | does not occur
             """)

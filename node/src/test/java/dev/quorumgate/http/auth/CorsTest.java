@@ -219,7 +219,7 @@ class CorsTest {
                 + "  client_ca_file: " + TestCertificates.certificate("ca");
         try (TestServer server = allowingAll("tls.yml", config).start()) {
             assertThat(putWithCertificate(server, "https://any.example"))
-                    .contains("cannot use the client certificate", " 403 ");
+                    .contains("cannot use the browser's client certificate", " 403 ");
             assertThat(server.log.commands()).isEmpty();
             assertThat(putWithCertificate(server, SHOP)).contains("200");
         }

@@ -294,7 +294,7 @@ class OtlpHttpTest {
     @CsvSource(delimiter = '|', textBlock = """
             /v1/metrics                 | application/json | 400 | {"message":"the body: expected an object"}
             /v1/metrics                 | text/plain       | 415 | /metrics/job/JOB
-            /v1/traces                  | application/json | 404 | {"message":"this gateway takes only metrics; set OTEL_TRACES_EXPORTER=none
+            /v1/traces                  | application/json | 404 | {"message":"this gateway accepts only metrics; set OTEL_TRACES_EXPORTER=none
             /api/v1/otlp/v1/logs        | application/json | 404 | OTEL_LOGS_EXPORTER=none
             /metrics/job/etl/v1/metrics | application/json | 400 | OTEL_EXPORTER_OTLP_ENDPOINT
             /v1/metrics/                | application/json | 404 | an OTLP export is a POST to /v1/metrics

@@ -73,7 +73,7 @@ class PagesTest extends SharedServer {
         String page = server.get("/groups").text();
 
         assertThat(page)
-                .contains("Push refused", "127.0.0.1:", "1 failing")
+                .contains("Push rejected", "127.0.0.1:", "1 failing")
                 .containsPattern(
                         "class=\"failure\"[^§]*m was sent as counter, but .job=\"a\". already exposes it as gauge");
     }
@@ -409,7 +409,7 @@ class PagesTest extends SharedServer {
         server.log.hold();
 
         assertThat(server.get("/").text())
-                .contains("<strong>Not confirmed.</strong> Within 1000 ms no majority has confirmed");
+                .contains("<strong>Not confirmed.</strong> A quorum did not confirm within 1000 ms");
     }
 
     @Test
@@ -428,9 +428,9 @@ class PagesTest extends SharedServer {
                 .contains(
                         "<dd id=\"leader\"><span class=\"mono\">n2</span>",
                         "<dd id=\"answering\">3 of 4</dd>",
-                        "Degraded: 2 of 3 members up, n3 unreachable. If another one fails, pushes stop.",
+                        "Degraded: 2 of 3 members up, n3 unreachable. If another member fails, pushes will fail.",
                         "quorumgate member add n5=n5.host:9191:9192",
-                        "Cluster id <code>c-1</code>");
+                        "Cluster ID <code>c-1</code>");
         assertThat(row(page, "n1"))
                 .contains("this node", ">follower<", "ready", ">40<", ">5 GiB<", ">0.1.0<", ">5 min<");
         assertThat(row(page, "n3")).contains(">unreachable<", "no answer from n3", ">unknown<", ">4 s<");
@@ -465,10 +465,10 @@ class PagesTest extends SharedServer {
                 .contains(
                         "NOSPACE on n2 since",
                         "1 GiB is free.",
-                        "Pushes are refused:",
+                        "Pushes are rejected:",
                         "The disk of n2 is nearly full.");
         assertThat(groups)
-                .contains("Pushes are refused:", "the cluster page shows which")
+                .contains("Pushes are rejected:", "the Cluster page shows which")
                 .doesNotContain("NOSPACE on n2");
         for (String target : List.of("/", "/group?job=a", "/status")) {
             assertThat(server.get(target).text()).as(target).contains("CLOCK_SKEW on n1 since", "It is an hour late.");
@@ -498,7 +498,7 @@ class PagesTest extends SharedServer {
         assertThat(server.get("/status").text())
                 .contains(
                         "3 voting members, 1 non-voting",
-                        "5 GiB of 20 GiB (pushes are refused below 1 GiB)",
+                        "5 GiB of 20 GiB (pushes are rejected below 1 GiB)",
                         "c-1",
                         "n2");
     }

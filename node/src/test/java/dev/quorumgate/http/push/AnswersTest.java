@@ -70,10 +70,10 @@ class AnswersTest {
                         "10",
                         "not stored: the disk of n1 is nearly full\n"),
                 arguments(
-                        new OutcomeUnknownException("no answer from n2"),
+                        new OutcomeUnknownException("no response from n2"),
                         504,
                         "",
-                        "may or may not have been stored: no answer from n2\n"),
+                        "may or may not have been stored: no response from n2\n"),
                 arguments(
                         new TooLargeException("9 bytes, 8 are possible"),
                         413,
@@ -233,7 +233,7 @@ class AnswersTest {
         assertThat(reply.status()).isEqualTo(500);
         assertThat(reply.header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
         assertThat(reply.text())
-                .isEqualTo("internal error; the log of this node has the details. It is unknown whether "
+                .isEqualTo("internal error; see this node's log for details. It is unknown whether "
                         + "the request had an effect\n");
         assertThat(logs.events()).singleElement().satisfies(event -> {
             assertThat(event.getLevel()).isEqualTo(Level.ERROR);

@@ -413,7 +413,7 @@ class BodiesTest extends SharedServer {
 
         assertThat(reply.status()).isEqualTo(413);
         assertThat(reply.text())
-                .isEqualTo("the grouping labels have 500003 bytes, on each of 100000 metrics; all together may have"
+                .isEqualTo("the grouping labels have 500003 bytes, on each of 100000 metrics; the total is limited to"
                         + " 2097152; push less at a time, or raise --push.max-body-size\n");
         assertThat(server.log.commands()).isEmpty();
     }
@@ -554,7 +554,8 @@ class BodiesTest extends SharedServer {
         assertThat(reply.status()).isEqualTo(503);
         assertThat(reply.header("Retry-After")).isEqualTo("1");
         assertThat(reply.text())
-                .isEqualTo("other requests use all memory for slow bodies; nothing was " + "stored, send it again\n");
+                .isEqualTo("other requests are using all the memory reserved for slow request bodies; nothing was "
+                        + "stored, send it again\n");
     }
 
     private static void close(List<RawConnection> connections) throws IOException {

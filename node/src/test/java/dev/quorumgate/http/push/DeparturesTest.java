@@ -139,7 +139,7 @@ class DeparturesTest {
             assertThat(reply.status()).isEqualTo(503);
             assertThat(reply.text())
                     .isEqualTo("not stored, it is safe to send it again: the client closed its connection before the"
-                            + " request could be put into the log\n");
+                            + " request could be appended to the Raft log\n");
         }
     }
 

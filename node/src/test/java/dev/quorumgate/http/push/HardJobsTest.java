@@ -49,7 +49,7 @@ class HardJobsTest {
 
         assertThat(alerts())
                 .isNotEmpty()
-                .allSatisfy(alert -> assertThat(alert).contains("pushed_job=\"dies\"", "not ended within 1h"));
+                .allSatisfy(alert -> assertThat(alert).contains("pushed_job=\"dies\"", "not finish within 1h"));
     }
 
     @Test
@@ -191,7 +191,7 @@ class HardJobsTest {
         ping("38M", "late");
 
         assertThat(scene.strip("late")).matches("ok( missed){7,8}");
-        assertThat(server.get("/").text()).contains("but late");
+        assertThat(server.get("/").text()).contains("Late, but not yet overdue");
     }
 
     @Test

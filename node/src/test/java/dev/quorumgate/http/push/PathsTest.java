@@ -231,7 +231,7 @@ class PathsTest extends SharedServer {
 
         assertThat(reply.status()).isEqualTo(414);
         assertThat(reply.text())
-                .isEqualTo("414 URI Too Long: request line and headers may have 1048576 bytes together\n");
+                .isEqualTo("414 URI Too Long: request line and headers are limited to 1048576 bytes in total\n");
     }
 
     @Test

@@ -217,7 +217,7 @@ class PingSpellingsTest {
     @Test
     void onlyTheFailuresOfRunitorWithAKeyAreRefused() throws IOException {
         assertThat(ping("/backup/0", "User-Agent: runitor/1.4")).startsWith("OK\nwarning: ");
-        assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("give runitor no key");
+        assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("do not pass a key to runitor");
     }
 
     private static Ping parse(String name, String... values) {

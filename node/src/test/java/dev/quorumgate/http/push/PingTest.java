@@ -185,7 +185,7 @@ class PingTest {
         scene.ago("2H").get(PING + "/start");
         scene.ago("1H59M").post(PING + "/log", "copying /var");
 
-        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run has not ended within 1h");
+        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run did not finish within 1h");
         assertThat(scene.job("backup").at("/last_output/text").asText()).isEqualTo("copying /var");
         assertThat(scene.samples("quorumgate_job_failing"))
                 .singleElement()
@@ -205,7 +205,7 @@ class PingTest {
         assertThat(scene.job("backup").get("running_since").isNull()).isFalse();
 
         server.rules("rules: [{match: '{}', grace: 2h}]");
-        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run has not ended within 2h");
+        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run did not finish within 2h");
     }
 
     @Test

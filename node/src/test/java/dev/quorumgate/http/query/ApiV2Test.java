@@ -243,7 +243,7 @@ class ApiV2Test extends SharedServer {
         server.status = status;
 
         assertThat(cluster.get("ready").asBoolean()).isFalse();
-        assertThat(cluster.get("unready_because").asText()).isEqualTo("this node knows no leader");
+        assertThat(cluster.get("unready_because").asText()).isEqualTo("this node has no known leader");
         assertThat(json(server.get("/api/v2/cluster"), 200).get("ready").asBoolean())
                 .isTrue();
     }
@@ -452,7 +452,7 @@ class ApiV2Test extends SharedServer {
         return Stream.of(
                 Arguments.of("no JSON", "{\"pushes\":[}", "the body is not valid JSON: line 1, column 12: "),
                 Arguments.of("nothing", "", "body: expected an object, got nothing"),
-                Arguments.of("no pushes", "{\"pushes\":[]}", "pushes: expected a list of one push or more"),
+                Arguments.of("no pushes", "{\"pushes\":[]}", "pushes: expected a list of one or more pushes"),
                 Arguments.of(
                         "an unknown key", "{\"groups\":[]}", "body: unknown key \"groups\"; known keys are pushes"),
                 Arguments.of(
@@ -517,8 +517,8 @@ class ApiV2Test extends SharedServer {
         JsonNode problem = json(tried(pushes), 413);
 
         assertThat(problem.get("detail").asText())
-                .isEqualTo("the grouping labels have 1008 bytes, on each of 900 metrics, after 1814400 bytes of the"
-                        + " pushes before; all together may have 2097152; push less at a time, or raise"
+                .isEqualTo("the grouping labels have 1008 bytes, on each of 900 metrics, after 1814400 bytes in the"
+                        + " preceding pushes; the total is limited to 2097152; push less at a time, or raise"
                         + " --push.max-body-size");
         assertThat(problem.get("push").asInt()).isEqualTo(2);
         assertThat(json(tried(pushes[0], pushes[1]), 200).get("accepted").asBoolean())

@@ -122,7 +122,7 @@ class RetireTest {
         assertThat(json(retire(check("{}"))).get("detail").asText())
                 .contains("no check {job=\"j\"}", "{host=\"a\",job=\"j\"}", "{host=\"b\",job=\"j\"}");
         for (String wrong : List.of("", "a", "{host=~\"a\"}", "{host=\"a\",job=\"k\"}", "{host=\"a\",host=\"b\"}")) {
-            assertThat(retire(check(wrong)).text()).as(wrong).contains("400", "the id of a check");
+            assertThat(retire(check(wrong)).text()).as(wrong).contains("400", "a check ID");
         }
         server.rules("rules: [{match: 'job=\"j\"', expected_every: 1h}]");
         assertThat(retire(check("{host=\"a\"}")).text()).contains("\"warnings\":[]");
@@ -150,7 +150,7 @@ class RetireTest {
             assertThat(retire(check("{}")).text()).doesNotContain("secret");
             Reply retired = retire("");
             assertThat(retired.text())
-                    .contains("\"deleted\":1", "some groups stay")
+                    .contains("\"deleted\":1", "some groups were not deleted")
                     .doesNotContain("secret");
             assertThat(checks()).containsExactly("{host=\"b\",job=\"j\"}");
             undo(retired);

@@ -54,7 +54,7 @@ class UndoWarningsTest {
         push("queue 2\n");
 
         assertThat(scene.command("group", "delete", SHOP, "--dry-run").err()).contains("would displace");
-        assertThat(scene.command("job", "retire", "shop", "--dry-run").err()).contains("displaces");
+        assertThat(scene.command("job", "retire", "shop", "--dry-run").err()).contains("evicts");
         assertThat(scene.command("group", "delete", SHOP).err()).contains("has displaced");
     }
 

@@ -100,19 +100,19 @@ class ProtocolTest extends SharedServer {
                         "long headers",
                         push + "X: " + "x".repeat(2 << 20) + "\r\n\r\n",
                         431,
-                        "431 Request Header Fields Too Large: request line and headers may have 1048576 bytes "
-                                + "together"),
+                        "431 Request Header Fields Too Large: request line and headers are limited to 1048576 bytes "
+                                + "in total"),
                 arguments(
                         "many headers",
                         push + "X: y\r\n".repeat(400_000) + "\r\n",
                         431,
-                        "431 Request Header Fields Too Large: request line and headers may have 1048576 bytes "
-                                + "together"),
+                        "431 Request Header Fields Too Large: request line and headers are limited to 1048576 bytes "
+                                + "in total"),
                 arguments(
                         "a long path",
                         "PUT /metrics/job/" + "x".repeat(2 << 20) + " HTTP/1.1\r\nHost: a\r\n\r\n",
                         414,
-                        "414 URI Too Long: request line and headers may have 1048576 bytes together"));
+                        "414 URI Too Long: request line and headers are limited to 1048576 bytes in total"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -470,7 +470,7 @@ class ProtocolTest extends SharedServer {
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
                         "--web.listen-address: cannot listen on \\[localhost:\\d+]: .*; stop the process that"
-                                + " uses the port, or choose another address, as by "
+                                + " uses the port, or choose another address, for example with "
                                 + "--web\\.listen-address=localhost:\\d+\\. If a"
                                 + " Pushgateway uses it, 'quorumgate import http://localhost:\\d+' can then "
                                 + "copy its groups");
@@ -489,7 +489,7 @@ class ProtocolTest extends SharedServer {
 
             Reply refused = own.put("/metrics/job/a", "m 1\n", header);
             assertThat(refused.status()).isEqualTo(503);
-            assertThat(refused.text()).contains("memory for long headers");
+            assertThat(refused.text()).contains("memory reserved for long headers");
             assertThat(own.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
 
             for (RawConnection each : slow) {

@@ -34,13 +34,17 @@ class WebConfigReaderTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                arguments("no mapping", "hello", "1:1: expected keys with values"),
-                arguments("no YAML", "a: b\n  c: d", "2:4: this is not YAML: mapping values are not allowed here"),
-                arguments("a tab", "tls_server_config:\n\tcert: a", "2:1: this is not YAML: "),
-                arguments("a control character", "a: \u0001", "1:4: this is not YAML: the character U+0001"),
-                arguments("two documents", "---\n---\n", "2:1: this is not YAML: "),
-                arguments("a secret for an alias", "a: *hunter2", "1:4: this is not YAML: a value that begins with *"),
-                arguments("nested deeply", "[".repeat(5000), "1:1: this is not YAML: it is too large or nested"),
+                arguments("no mapping", "hello", "1:1: expected a mapping"),
+                arguments(
+                        "no YAML", "a: b\n  c: d", "2:4: this is not valid YAML: mapping values are not allowed here"),
+                arguments("a tab", "tls_server_config:\n\tcert: a", "2:1: this is not valid YAML: "),
+                arguments("a control character", "a: \u0001", "1:4: this is not valid YAML: the character U+0001"),
+                arguments("two documents", "---\n---\n", "2:1: this is not valid YAML: "),
+                arguments(
+                        "a secret for an alias",
+                        "a: *hunter2",
+                        "1:4: this is not valid YAML: a value that starts with *"),
+                arguments("nested deeply", "[".repeat(5000), "1:1: this is not valid YAML: it is too large or nested"),
                 arguments(
                         "a key",
                         "basic_auth_user: {}",
@@ -51,9 +55,9 @@ class WebConfigReaderTest {
                         "4:3: 'cert_fil' is unknown; did you mean" + " 'cert_file'?"),
                 arguments("a key that may be a secret", TLS + "  $2y$abc: c", "4:3: something else is unknown"),
                 arguments("a key twice", TLS + "  key_file: c", "4:3: 'key_file' is a duplicate of line 3"),
-                arguments("a list for keys", "basic_auth_users: [a]", "1:19: basic_auth_users: expected keys with"),
+                arguments("a list for keys", "basic_auth_users: [a]", "1:19: basic_auth_users: expected a mapping"),
                 arguments("a key for a list", TLS + "  cipher_suites: a", "4:18: cipher_suites: expected a list"),
-                arguments("a list for a text", TLS + "  min_version: [a]", "4:16: min_version: expected a text"),
+                arguments("a list for a text", TLS + "  min_version: [a]", "4:16: min_version: expected a string"),
                 arguments("no boolean", "http_server_config: {http2: 1}", "1:29: http2: expected true or false"),
                 arguments("no key file", "tls_server_config:\n  cert_file: a", "2:3: missing one of key or key_file"),
                 arguments("no cert file", "tls_server_config:\n  key: a", "2:3: missing one of cert or cert_file"),
@@ -107,7 +111,7 @@ class WebConfigReaderTest {
                         "a hash that takes a week",
                         "basic_auth_users: {a: " + HASH.replace("$10$", "$31$") + "}",
                         "1:23: a bcrypt hash of cost 31 takes too long"),
-                arguments("no user", "basic_auth_users: {'': " + HASH + "}", "1:20: a user's name must not be empty"),
+                arguments("no user", "basic_auth_users: {'': " + HASH + "}", "1:20: a username must not be empty"),
                 arguments("an interval", "rate_limit: {interval: 1, burst: 1}", "1:24: interval: expected a duration"),
                 arguments("no burst", "rate_limit: {interval: 1s}", "1:13: burst: expected at least 1"),
                 arguments("a burst", "rate_limit: {burst: -1}", "1:21: burst: expected a number from 0 to 1000000"));
@@ -205,7 +209,7 @@ class WebConfigReaderTest {
                                         file + ":2:14: file '" + folder.resolve("a") + "' does not exist",
                                         file + ":3:13: file '" + folder.resolve("b")
                                                 + "' is not a text file: it contains bytes that are not UTF-8",
-                                        file + ":4:14: the text here contains "
+                                        file + ":4:14: the inline value contains "
                                                 + "no certificate (-----BEGIN CERTIFICATE-----)"));
     }
 

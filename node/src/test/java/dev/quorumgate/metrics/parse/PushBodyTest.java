@@ -96,7 +96,7 @@ class PushBodyTest {
         body[body.length - 1] = (byte) 0xD8;
 
         assertThatThrownBy(() -> read(body, "").parse("", NameRules.LEGACY))
-                .hasMessageStartingWith("the body begins as UTF-16 and continues in another encoding");
+                .hasMessageStartingWith("the body starts as UTF-16 and continues in another encoding");
     }
 
     static Stream<String> otherTypes() {

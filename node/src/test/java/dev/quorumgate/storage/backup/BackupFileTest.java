@@ -92,7 +92,8 @@ class BackupFileTest {
             assertThatThrownBy(() -> read(cut))
                     .as("the first %d bytes", length)
                     .isInstanceOf(DamagedBackupException.class)
-                    .hasMessageContaining(length < 8 ? "its beginning is different" : "it ends at byte " + length);
+                    .hasMessageContaining(
+                            length < 8 ? "the file signature does not match" : "it ends at byte " + length);
         }
     }
 
@@ -127,9 +128,9 @@ class BackupFileTest {
         Frame header = Frame.newBuilder().setHeader(MANIFEST.toHeader()).build();
         Frame end = Frame.newBuilder().setEnd(End.getDefaultInstance()).build();
         return Stream.of(
-                Arguments.of("text".getBytes(StandardCharsets.UTF_8), "is not a backup of Quorumgate"),
+                Arguments.of("text".getBytes(StandardCharsets.UTF_8), "is not a Quorumgate backup"),
                 Arguments.of(frames(end), "frame at byte 8 is not the header"),
-                Arguments.of(frames(header, header), "has a kind that is wrong at this place"),
+                Arguments.of(frames(header, header), "has a type that is not valid at this position"),
                 Arguments.of(frames(header, Frame.getDefaultInstance()), "has a wrong length of 0 bytes"),
                 Arguments.of(frames(header, end), "has a SHA-256 that does not match the data before it"),
                 Arguments.of(concat(file(record("a", 1)), new byte[1]), "there are more bytes after its end, at byte "),

@@ -145,7 +145,7 @@ class DataFolderTest {
     void isUsedByOneProcessAtATime() throws IOException {
         try (DataFolder folder = DataFolder.open(temp)) {
             assertThatThrownBy(() -> DataFolder.open(folder.path()))
-                    .hasMessage("data folder '" + temp + "' is in use by process "
+                    .hasMessage("data directory '" + temp + "' is in use by process "
                             + ProcessHandle.current().pid()
                             + "; stop it, or give this node its own --storage.path");
         }
@@ -166,7 +166,7 @@ class DataFolderTest {
         next.get(10, TimeUnit.SECONDS).close();
         assertThat(told)
                 .containsExactly("waiting for process "
-                        + ProcessHandle.current().pid() + " to stop; it uses data folder '" + temp + "'");
+                        + ProcessHandle.current().pid() + " to stop; it uses data directory '" + temp + "'");
         DataFolder.openIfUsedBefore(temp, Duration.ZERO).orElseThrow().close();
     }
 
@@ -183,7 +183,7 @@ class DataFolderTest {
         Path file = Files.createFile(temp.resolve("file"));
 
         assertThatThrownBy(() -> DataFolder.open(file))
-                .hasMessageContaining("data folder '" + file + "' is not a folder");
+                .hasMessageContaining("data directory '" + file + "' is not a directory");
     }
 
     @Test

@@ -61,7 +61,9 @@ class PersistenceFileTest {
         byte[] whole = real("1.11.2");
         for (int length = 1; length < whole.length; length++) {
             byte[] part = Arrays.copyOf(whole, length);
-            assertThatIOException().isThrownBy(() -> read(part)).withMessageContainingAll("'f' is cut off", "at byte");
+            assertThatIOException()
+                    .isThrownBy(() -> read(part))
+                    .withMessageContainingAll("'f' is truncated", "at byte");
         }
     }
 
@@ -79,7 +81,7 @@ class PersistenceFileTest {
                 .withMessageContaining("more data follows the last group");
         assertThatIOException()
                 .isThrownBy(() -> read("# TYPE m gauge\nm 1\n".repeat(20).getBytes(StandardCharsets.UTF_8)))
-                .withMessageContaining("not a file of a Pushgateway");
+                .withMessageContaining("not a Pushgateway persistence file");
         assertThatIOException()
                 .isThrownBy(() -> read(GobFiles.nested(100_000)))
                 .withMessageContaining("nested more than");

@@ -404,8 +404,7 @@ public final class GroupStateMachine extends BaseStateMachine {
                     allServer ? NodeFaults.Fault.RAFT_STOPPED : NodeFaults.Fault.REMOVED,
                     allServer
                             ? "Ratis closed its server; see the log above for the cause"
-                            : "Ratis ended because its configuration does not hold this node, which no other "
-                                    + "member confirms");
+                            : "Ratis stopped because its configuration does not include this node, but no other member confirms the removal");
         }
     }
 

@@ -81,7 +81,7 @@ public final class AppliedMark implements AutoCloseable {
         try {
             write(index);
         } catch (IOException e) {
-            logger.debug("cannot note that entry {} was applied; an older note stays", index, e);
+            logger.debug("cannot record that entry {} was applied; the previous record is kept", index, e);
         }
     }
 

@@ -39,8 +39,7 @@ public final class LogCheck {
             Path renamed = segment.endingWith(end.last().index());
             Files.move(segment.path(), renamed, StandardCopyOption.ATOMIC_MOVE);
             logger.warn(
-                    "log segment '{}' ended with entry {}, as after a stop while Ratis dropped entries that were never"
-                            + " committed; it is called '{}' now",
+                    "log segment '{}' ended with entry {}, which can happen if the node stopped while Ratis was dropping entries that were never committed; renamed it to '{}'",
                     segment.path(),
                     end.last().index(),
                     renamed.getFileName());
@@ -82,8 +81,7 @@ public final class LogCheck {
             file.force(true);
         }
         logger.warn(
-                "entry {} was not completely written when this node stopped, and so was never acknowledged;"
-                        + " its {} bytes were cut off at byte {} of log segment '{}'",
+                "entry {} was not completely written when this node stopped, and so was never acknowledged; its {} bytes were truncated at byte {} of log segment '{}'",
                 torn.index(),
                 torn.bytes(),
                 torn.position(),
@@ -92,8 +90,7 @@ public final class LogCheck {
 
     private static IOException damaged(Path storage, String what) {
         return new IOException("the Raft log in '" + DataLayout.raft(storage) + "' is damaged: " + what
-                + ". Nothing was changed. To continue, put an intact copy of the data folder back, or replace this member by"
-                + " one with an empty data folder: quorumgate member replace. If there is neither a copy nor another"
-                + " member, 'quorumgate recover plan " + storage + "' says what can still be read");
+                + ". Nothing was changed. To continue, put an intact copy of the data directory back, or replace this member with one that has an empty data directory: quorumgate member replace. If there is neither a copy nor another member, 'quorumgate recover plan "
+                + storage + "' shows what can still be read");
     }
 }

@@ -146,7 +146,7 @@ public final class OfflineLog {
                 if (torn.isPresent() || segment.first() > last.index() + 1) {
                     damage = Optional.of(missing(last.index() + 1, segment));
                 } else if (segment.first() <= last.index()) {
-                    damage = Optional.of("log segment '" + segment.path() + "' begins with entry " + segment.first()
+                    damage = Optional.of("log segment '" + segment.path() + "' starts with entry " + segment.first()
                             + ", which another segment has as well");
                 } else {
                     read(segment, segment.equals(segments.get(segments.size() - 1)));
@@ -163,7 +163,7 @@ public final class OfflineLog {
                 return; // the node stopped right after it had created the file
             }
             if (!bytes.hasHeader()) {
-                note(segment, 0, "its header is not that of a log segment");
+                note(segment, 0, "it has an invalid segment header");
                 return;
             }
             int at = SegmentBytes.headerBytes();
@@ -218,12 +218,15 @@ public final class OfflineLog {
             boolean isWanted = place.index() > after.index();
             long termBefore = isWanted ? Math.max(last.term(), after.term()) : last.term();
             if (place.index() != last.index() + 1) {
-                note(segment, at, "entry " + place.index() + " is where entry " + (last.index() + 1) + " has to be");
+                note(
+                        segment,
+                        at,
+                        "found entry " + place.index() + " where entry " + (last.index() + 1) + " was expected");
             } else if (place.term() < termBefore) {
                 note(
                         segment,
                         at,
-                        "entry " + place.index() + " is of term " + place.term() + ", the one before it of term "
+                        "entry " + place.index() + " has term " + place.term() + ", but the previous entry has term "
                                 + termBefore);
             } else {
                 last = place;

@@ -55,7 +55,7 @@ public final class RaftFolder {
         String name = "'" + storage.relativize(group);
         String log = name + "/current/log_*'";
         if (!Files.isDirectory(group)) {
-            return Optional.of(name + "', the folder of its cluster");
+            return Optional.of(name + "', the directory of its cluster");
         }
         if (content.term().isEmpty() && !LostVote.isIn(group)) {
             return Optional.of(name + "/current/raft-meta' with the term and the vote");

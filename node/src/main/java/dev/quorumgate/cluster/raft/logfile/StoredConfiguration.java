@@ -69,7 +69,7 @@ public final class StoredConfiguration {
         if (!newest.equals(own)) {
             DurableFile.replace(file, newest.get().toByteArray());
             logger.warn(
-                    "file '{}' was empty, damaged or outdated, as after a full disk; it has the members of log entry {} now",
+                    "file '{}' was empty, damaged or outdated, possibly because the disk was full; rewrote it with the members of log entry {}",
                     file,
                     newest.get().getIndex());
         }
@@ -102,10 +102,10 @@ public final class StoredConfiguration {
     }
 
     private static IOException lost(Path storage, Path file, Member self) {
-        return new IOException("file '" + file + "' with the members of the cluster is missing, empty or damaged, and"
-                + " the log does not have them any more. If the other members have a leader, copy that file from the"
-                + " leader, or replace this member: " + Rejoining.steps(self.name())
-                + ". If there are no other members, or none of them starts, begin a new cluster with the data: quorumgate"
-                + " recover apply " + storage + " --members=" + self);
+        return new IOException("file '" + file
+                + "' with the members of the cluster is missing, empty or damaged, and the log does not have them any more. If the other members have a leader, copy that file from the leader, or replace this member: "
+                + Rejoining.steps(self.name())
+                + ". If there are no other members, or none of them starts, start a new cluster with the data: quorumgate recover apply "
+                + storage + " --members=" + self);
     }
 }

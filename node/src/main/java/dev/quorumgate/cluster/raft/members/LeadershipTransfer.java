@@ -73,8 +73,8 @@ public final class LeadershipTransfer implements AutoCloseable {
         return candidates().stream()
                 .findFirst()
                 .map(next -> transfer(next, timeout))
-                .orElseGet(() ->
-                        CompletableFuture.failedFuture(new NodeException("there is no other voter that could lead")));
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new NodeException("there is no other voter that could become the leader")));
     }
 
     /** Makes this node step down, so that the voters elect a leader; completes as {@link #transfer}. They may elect this node again. */
@@ -124,7 +124,7 @@ public final class LeadershipTransfer implements AutoCloseable {
      */
     public CompletableFuture<Member> transfer(@Nullable NodeId to, Duration timeout) {
         if (!division.isReadyLeader()) {
-            return CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"));
+            return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
         }
         if (division.self().equals(to)) {
             return CompletableFuture.completedFuture(division.leader().orElseThrow());

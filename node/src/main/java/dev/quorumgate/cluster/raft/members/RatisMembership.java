@@ -85,18 +85,18 @@ public final class RatisMembership implements AutoCloseable {
     public CompletableFuture<Long> change(
             Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
         if (!division.isReadyLeader()) {
-            return CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"));
+            return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
         }
         if (from.votersThatDiffer(to) > 1) {
             return CompletableFuture.failedFuture(
-                    new NodeException("more than one voter would differ, which could split the cluster; change the"
-                            + " voters one after the other"));
+                    new NodeException(
+                            "more than one voter would change, which could split the cluster; change the voters one at a time"));
         }
         Optional<Member> added = added(from, to);
         Change other = underWay.compareAndExchange(null, new Change(why, added));
         if (other != null) {
             return CompletableFuture.failedFuture(
-                    new ChangeUnderWayException("another change of the members is under way: " + other.why));
+                    new ChangeUnderWayException("another membership change is in progress: " + other.why));
         }
         logger.info("changing the members: {}", why);
         CompletableFuture<Long> changed = submit(from, to);
@@ -121,7 +121,7 @@ public final class RatisMembership implements AutoCloseable {
     private CompletableFuture<Long> submit(Configuration from, Configuration to) {
         if (!division.isStable() || division.members().index() != from.index()) {
             return CompletableFuture.failedFuture(
-                    new ChangeUnderWayException("the members have changed meanwhile; look again"));
+                    new ChangeUnderWayException("the membership has changed in the meantime; check it and try again"));
         }
         if (to.all().stream().map(Member::name).distinct().count() < to.all().size()) {
             // Ratis checks this too late: it would keep the change in progress forever.
@@ -160,16 +160,15 @@ public final class RatisMembership implements AutoCloseable {
     private static NodeException exception(Throwable cause, Optional<Member> added) {
         String reason = String.valueOf(cause.getMessage());
         if (cause instanceof ReconfigurationInProgressException) {
-            return new ChangeUnderWayException("another change of the members is not complete yet; try again");
+            return new ChangeUnderWayException("another membership change is not complete yet; try again");
         }
         if (cause instanceof ReconfigurationTimeoutException && added.isPresent()) {
             Member member = added.get();
             return new SilentMemberException(
                     member.name(),
                     member.raftAddress(),
-                    "a member that has to receive the log did not answer the leader for 10 s, so this change was not made; can the"
-                            + " leader reach " + member.name() + " at " + member.raftAddress()
-                            + ", and does every member without a vote answer?");
+                    "a member that has to receive the log did not respond to the leader for 10 s, so this change was not made; can the leader reach "
+                            + member.name() + " at " + member.raftAddress() + ", and are all non-voters responding?");
         }
         return cause instanceof org.apache.ratis.protocol.exceptions.NotLeaderException
                         || cause instanceof LeaderNotReadyException

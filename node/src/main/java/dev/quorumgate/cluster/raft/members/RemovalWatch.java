@@ -138,8 +138,7 @@ public final class RemovalWatch implements NodeFaults {
                 Fault.REMOVED,
                 "this node" + self + " was removed from cluster " + clusterId + " at log index " + index
                         + (suspect.isEmpty() ? "" : " by " + suspect) + "; its data in '" + storage
-                        + "' is kept. To take part again give it an empty --storage.path and start it with"
-                        + " --cluster.join=HOST:ADMINPORT of a member");
+                        + "' is kept. To rejoin, give it an empty --storage.path and start it with --cluster.join=HOST:ADMINPORT of a member");
     }
 
     /** The log index of a later, committed configuration without this node; empty for none. */

@@ -44,7 +44,7 @@ public final class WaitingNodes {
      */
     public synchronized JoinReply join(JoinRequest request) {
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
-            return refusal("its data folder belongs to cluster " + request.getClusterId() + ", and this is cluster "
+            return refusal("its data directory belongs to cluster " + request.getClusterId() + ", and this is cluster "
                     + clusterId + "; give it an empty --storage.path, or correct --cluster.join");
         }
         Configuration now = members.get();
@@ -61,7 +61,7 @@ public final class WaitingNodes {
         // A node that was restarted has the same address and a new id.
         nodes.values().removeIf(other -> other.node().toString().equals(node.toString()));
         if (nodes.size() >= COUNT_MAX && !nodes.containsKey(node.id())) {
-            return refusal(COUNT_MAX + " other nodes wait to be added; stop some of them");
+            return refusal(COUNT_MAX + " other nodes are waiting to be added; stop some of them");
         }
         Optional<NodeId> previousId =
                 Optional.of(request.getFormerly()).filter(id -> !id.isEmpty()).map(NodeId::of);
@@ -87,7 +87,8 @@ public final class WaitingNodes {
                         .anyMatch(member -> member.name().equals(node.name())
                                 && !member.host().equals(node.host()));
         return isNameTaken
-                ? command + " (a further member needs another --cluster.node-id and an empty data folder instead)"
+                ? command
+                        + " (an additional member needs a different --cluster.node-id and an empty data directory instead)"
                 : command;
     }
 

@@ -59,7 +59,7 @@ public final class LeaderSearch implements AutoCloseable {
     private void attempt(Search search) {
         Optional<Member> leader = division.leaderIfRunning();
         if (leader.isEmpty()) {
-            retry(search, new ReadIndexResult.Unconfirmed("this node knows no leader", List.of()));
+            retry(search, new ReadIndexResult.Unconfirmed("this node has no known leader", List.of()));
             return;
         }
         Member asked = leader.get();
@@ -73,7 +73,7 @@ public final class LeaderSearch implements AutoCloseable {
                     } else if (answer instanceof ReadIndexResult.Unconfirmed unconfirmed) {
                         retry(search, unconfirmed);
                     } else {
-                        String reason = "the leader, " + asked.name() + ", does not answer";
+                        String reason = "the leader, " + asked.name() + ", does not respond";
                         retry(search, new ReadIndexResult.Unconfirmed(reason, List.of(asked.name())));
                     }
                 });
@@ -106,8 +106,8 @@ public final class LeaderSearch implements AutoCloseable {
                 (done, failure) -> search.result.completeExceptionally(new NoQuorumException(
                         why.reason() + "; "
                                 + (silent.isEmpty()
-                                        ? "all members answer"
-                                        : "no answer from " + String.join(", ", silent)),
+                                        ? "all members respond"
+                                        : "no response from " + String.join(", ", silent)),
                         voters.size(),
                         List.copyOf(silent))));
     }

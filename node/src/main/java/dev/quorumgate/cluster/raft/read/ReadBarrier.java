@@ -70,9 +70,9 @@ public final class ReadBarrier implements GroupsReader, AutoCloseable {
             if (leader != null) {
                 await(leader.readIndex(), begun, result);
             } else {
-                result.completeExceptionally(new ReadUnavailableException("no majority confirmed in "
-                        + timeout.toSeconds() + " s that this node is current: "
-                        + (failure == null ? "" : failure.getMessage())));
+                result.completeExceptionally(
+                        new ReadUnavailableException("no majority confirmed in " + timeout.toSeconds()
+                                + " s that this node is up to date: " + (failure == null ? "" : failure.getMessage())));
             }
         });
         return result;

@@ -203,7 +203,7 @@ public final class Checkpoints implements StateMachineStorage {
         Optional<Path> newestFolder = newestFolder();
         if (newestFolder.isEmpty() || newestSize.isEmpty()) {
             throw new IOException(
-                    "this node has no snapshot just now: it is starting, or receives one; ask again in a moment");
+                    "this node has no snapshot right now: it is starting or receiving one; try again in a moment");
         }
         WorkingCopy.make(newestFolder, target);
         return new Copied(newestFolder.get(), newestSize.get());

@@ -84,8 +84,8 @@ public final class SnapshotRequests implements AutoCloseable {
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
-                                ? new IOException(
-                                        "it is not done after " + timeout.toSeconds() + " s; is the disk slow?")
+                                ? new IOException("the snapshot did not finish within " + timeout.toSeconds()
+                                        + " s; is the disk slow?")
                                 : failure));
     }
 

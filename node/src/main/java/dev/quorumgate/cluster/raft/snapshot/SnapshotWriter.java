@@ -131,7 +131,7 @@ public final class SnapshotWriter {
             // Also if it fails, so that a full disk is not tried each second.
             rulesOfSnapshot = state.view().rules().version();
             if (isPaused()) {
-                throw new IOException("this node is installing a snapshot from the leader; ask again in a moment");
+                throw new IOException("this node is installing a snapshot from the leader; try again in a moment");
             }
             if (state.index() > checkpoints.newestIndex()) {
                 addSnapshot(state);
@@ -232,8 +232,8 @@ public final class SnapshotWriter {
                 Files.getFileStore(settings.storage()).getUsableSpace(),
                 Files.getFileStore(DataLayout.raft(settings.storage())).getUsableSpace());
         if (free < store.unwrittenBytes() + SPARE_BYTES) {
-            throw new IOException(
-                    "there is no room for a snapshot, " + ByteCount.text(free) + " are free; free some space");
+            throw new IOException("there is not enough disk space for a snapshot, " + ByteCount.text(free)
+                    + " are free; free some space");
         }
     }
 

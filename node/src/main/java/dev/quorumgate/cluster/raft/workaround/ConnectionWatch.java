@@ -125,7 +125,7 @@ public final class ConnectionWatch {
             logger.info(
                     suspect.wasOutOfReach
                             ? "{} can be reached again; reconnecting"
-                            : "{} can be reached, but does not answer; reconnecting",
+                            : "{} can be reached, but does not respond; reconnecting",
                     id.name());
             if (!suspect.wasOutOfReach && suspect.timeout.compareTo(TIMEOUT_MAX) < 0) {
                 suspect.timeout =

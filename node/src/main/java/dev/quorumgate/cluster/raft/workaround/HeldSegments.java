@@ -35,7 +35,7 @@ public final class HeldSegments {
                 held.add(FileChannel.open(segment.path()));
             }
         } catch (IOException | UncheckedIOException e) {
-            logger.debug("cannot open the files of the log: {}", e.toString()); // Ratis may have just renamed one
+            logger.debug("cannot open the Raft log files: {}", e.toString()); // Ratis may have just renamed one
         }
         return new HeldSegments(held);
     }
@@ -46,7 +46,7 @@ public final class HeldSegments {
             try {
                 file.close();
             } catch (IOException e) {
-                logger.debug("cannot close a file of the log: {}", e.toString());
+                logger.debug("cannot close a Raft log file: {}", e.toString());
             }
         }
     }

@@ -34,7 +34,7 @@ final class Isolation implements ServerInterceptor {
     private final BooleanSupplier isAside;
 
     private Isolation(NodeId self, BooleanSupplier isAside) {
-        this.refusal = Status.UNAVAILABLE.withDescription("member " + self + " has stepped aside");
+        this.refusal = Status.UNAVAILABLE.withDescription("member " + self + " has taken itself out of service");
         this.isAside = isAside;
     }
 

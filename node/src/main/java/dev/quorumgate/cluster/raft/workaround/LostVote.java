@@ -48,8 +48,7 @@ public final class LostVote {
                 RaftStorageMetadata.valueOf(
                         term, RatisPeers.ratis(settings.self().id())));
         logger.warn(
-                "file '{}' with the term and the vote was empty, as after a full disk; this node continues in term {},"
-                        + " so that it cannot vote twice, and the cluster elects a leader again",
+                "file '{}' with the term and the vote was empty, possibly because the disk was full; this node continues in term {}, so that it cannot vote twice, and the cluster elects a leader again",
                 file(group),
                 term);
     }

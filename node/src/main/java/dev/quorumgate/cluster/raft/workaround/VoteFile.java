@@ -101,7 +101,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         }
         if (isWaiting) {
             isWaiting = false;
-            logger.info("term {} is on disk now; this node takes part again", vote.getTerm());
+            logger.info("term {} is on disk now; this node is back in service", vote.getTerm());
         }
         if (wasInterrupted) {
             Thread.currentThread().interrupt();

@@ -102,7 +102,7 @@ final class BatchInFlight {
         expireLate(now);
         for (HeldCommand each : unanswered()) {
             if (!each.isWanted().getAsBoolean()) {
-                each.fail(new OutcomeUnknownException("it was given up: " + lastReason));
+                each.fail(new OutcomeUnknownException("the request was abandoned: " + lastReason));
             }
         }
         int left = unanswered().size();
@@ -135,7 +135,7 @@ final class BatchInFlight {
         Duration timeout = progress.timeout(now);
         for (HeldCommand each : commands) {
             if (each.isLate(now, timeout)) {
-                each.fail(new OutcomeUnknownException("no answer in " + timeout.toSeconds() + " s: " + lastReason));
+                each.fail(new OutcomeUnknownException("no response in " + timeout.toSeconds() + " s: " + lastReason));
             }
         }
     }

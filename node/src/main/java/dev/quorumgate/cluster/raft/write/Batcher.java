@@ -211,7 +211,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
             outcomes = OutcomeCodec.decode(applied.outcomes(), commands.size());
         } catch (IOException e) {
             finish(batch);
-            batch.giveUp("stored, and the leader's answer is damaged: " + e.getMessage());
+            batch.giveUp("stored, but the leader's response is damaged: " + e.getMessage());
             return;
         }
         List<HeldCommand> deferred = IntStream.range(0, commands.size())

@@ -36,8 +36,8 @@ final class HeldLimit {
         long bytesNow = ofItsSize.addAndGet(bytes);
         if (commandsNow > COMMANDS_MAX
                 || (bytesNow > bytes && (bytes <= SMALL_BYTES ? bytesNow : bytes()) > bytesMax)) {
-            held.fail(new NotAppendedException(
-                    "this node holds " + (commandsNow - 1) + " other pushes with " + (bytes() - bytes) + " bytes"));
+            held.fail(new NotAppendedException("this node is already holding " + (commandsNow - 1)
+                    + " other pushes with " + (bytes() - bytes) + " bytes"));
         }
     }
 

@@ -63,13 +63,13 @@ public final class LeaderChecks {
         hasAsked = !isKnown;
         boolean isReadByAll = CommandCodec.formatOf(batch.entry()) <= commonFormat.get();
         if (!isKnown && !(isReadByAll && bytes <= RaftSettings.entryBytesMax(0))) {
-            return Optional.of(
-                    new ProposeResult.NotAppended("the leader does not know yet whether the others can store it"));
+            return Optional.of(new ProposeResult.NotAppended(
+                    "the leader does not know yet whether the other members can store it"));
         }
         if (!isReadByAll) {
-            return Optional.of(new ProposeResult.Unreadable(
-                    "a member runs an earlier version, which cannot read it, or does not answer;"
-                            + " 'quorumgate status' shows which"));
+            return Optional.of(
+                    new ProposeResult.Unreadable(
+                            "a member runs an earlier version, which cannot read it, or does not respond; 'quorumgate status' shows which"));
         }
         if (bytes > entryBytesMax) {
             return Optional.of(new ProposeResult.Unreadable(
@@ -90,7 +90,7 @@ public final class LeaderChecks {
             return Optional.empty();
         }
         return Optional.of("each member has to hold " + bytes
-                + " bytes for it, and the one with the least memory has room for " + admission.unpackedBytesMax()
+                + " bytes for it, but the member with the least memory can hold only " + admission.unpackedBytesMax()
                 + "; push less at a time, or give all nodes more memory (" + Alarm.HEAP_SETTING + ")");
     }
 
@@ -106,7 +106,7 @@ public final class LeaderChecks {
         return division.leader()
                 .map(leader -> leader.id().equals(division.self())
                         ? "this node was elected and is catching up"
-                        : "this node does not lead, it takes " + leader.name() + " for the leader")
-                .orElse("this node knows no leader");
+                        : "this node is not the leader; it believes that " + leader.name() + " is")
+                .orElse("this node has no known leader");
     }
 }

@@ -108,8 +108,8 @@ public final class LeaderPath implements Batcher.Sender {
             attempt.complete(new ProposeResult.Unknown(participation
                     .get()
                     .cause()
-                    .map(cause -> "this node leads, and " + cause)
-                    .orElse("this node leads and could not reach a majority")));
+                    .map(cause -> "this node is the leader, and " + cause)
+                    .orElse("this node is the leader and could not reach a majority")));
         }
     }
 
@@ -126,7 +126,7 @@ public final class LeaderPath implements Batcher.Sender {
         Optional<Member> leader = usableLeader(raft);
         underWay.forEach((result, leaderThen) -> {
             if (!leader.equals(leaderThen)) {
-                result.complete(new ProposeResult.Unknown("the leader changed, or is not heard any more"));
+                result.complete(new ProposeResult.Unknown("the leader changed or is no longer reachable"));
             }
         });
     }
@@ -162,7 +162,7 @@ public final class LeaderPath implements Batcher.Sender {
     }
 
     private CompletableFuture<ProposeResult> relay(Division division, Proposal proposal, Duration timeout) {
-        ProposeResult.NotAppended noLeader = new ProposeResult.NotAppended("this node knows no leader");
+        ProposeResult.NotAppended noLeader = new ProposeResult.NotAppended("this node has no known leader");
         List<Member> others = division.voters().stream()
                 .filter(voter -> !voter.id().equals(division.self()))
                 .sorted(Comparator.comparing(voter -> lastLeader.equals(Optional.of(voter))))

@@ -33,7 +33,7 @@ public final class Markers {
      */
     public CompletableFuture<Long> append() {
         if (!division.isReadyLeader()) {
-            return CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"));
+            return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
         }
         return division.append(new Proposal(new Proposal.Id(clientId, CallId.getAndIncrement()), MARK))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(

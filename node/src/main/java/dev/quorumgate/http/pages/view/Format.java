@@ -45,7 +45,7 @@ public final class Format {
     /** {@code non-voter}. */
     public static String role(RaftStatus.Role role) {
         return role == RaftStatus.Role.NONE
-                ? "not taking part"
+                ? "not participating"
                 : role.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

@@ -41,9 +41,9 @@ public record GroupRow(
     public record Failure(String title, Instant time, String reason, String source, String output) {
         public static Failure of(Fault fault) {
             String title = switch (fault.cause()) {
-                case REFUSED -> "Push refused";
+                case REFUSED -> "Push rejected";
                 case CONDITION, EXIT_CODE -> "Run failed";
-                case UNFINISHED -> "Run never ended; it started";
+                case UNFINISHED -> "Run never finished; it started";
             };
             return new Failure(
                     title,

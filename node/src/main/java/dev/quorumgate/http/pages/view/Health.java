@@ -38,7 +38,7 @@ public record Health(String mood, String sentence, boolean hasLeader, List<NodeL
                     : new Health("error", "No leader: " + up + ".", false, nodes);
         }
         if (safety.healthy() < safety.voters()) {
-            String outlook = safety.tolerance() > 0 ? "" : " If another one fails, pushes stop.";
+            String outlook = safety.tolerance() > 0 ? "" : " If another member fails, pushes will fail.";
             return new Health("warning", "Degraded: " + up + "." + outlook, true, nodes);
         }
         long alarms = view.reports().values().stream()

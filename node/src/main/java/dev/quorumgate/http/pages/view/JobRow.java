@@ -80,7 +80,7 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                     .orElse(
                             state == Job.State.NEW
                                     ? "too few runs"
-                                    : state == Job.State.FAILING ? "not known" : "never expected");
+                                    : state == Job.State.FAILING ? "not known" : "no runs expected");
         }
 
         private static String interval(Job.Expectation known) {

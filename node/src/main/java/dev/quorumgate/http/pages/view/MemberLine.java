@@ -77,7 +77,7 @@ public final class MemberLine {
             return row.getSilentBecause();
         }
         return problem()
-                .orElse(isWaiting() ? "waits for: quorumgate " + WaitingNode.commandFor(member(), members) : "ready");
+                .orElse(isWaiting() ? "waiting for: quorumgate " + WaitingNode.commandFor(member(), members) : "ready");
     }
 
     private Optional<String> problem() {
@@ -121,7 +121,7 @@ public final class MemberLine {
 
     public String disk() {
         return ifAnswered(
-                () -> Format.bytes(Math.max(0, report.disk().totalBytes())) + " in total; pushes are refused below "
+                () -> Format.bytes(Math.max(0, report.disk().totalBytes())) + " in total; pushes are rejected below "
                         + Format.bytes(Math.max(0, report.disk().reserveBytes())));
     }
 

@@ -68,18 +68,18 @@ public record StatusPage(
         facts.add(new Fact("Conflicting metrics not exposed", Format.count(latest.withheldCount())));
         facts.add(new Fact("Data size", Format.bytes(node.message().getStoreBytes())));
         facts.add(new Fact(
-                "Log since the newest snapshot", Format.bytes(node.message().getLogBytes())));
+                "Log since the latest snapshot", Format.bytes(node.message().getLogBytes())));
         facts.add(new Fact("Trash size", Format.bytes(latest.history().trash().bytes())));
         NodeReport.Disk disk = node.disk();
         if (disk.freeBytes() >= 0) {
             facts.add(new Fact(
                     "Disk free",
                     Format.bytes(disk.freeBytes()) + " of " + Format.bytes(disk.totalBytes())
-                            + " (pushes are refused below " + Format.bytes(disk.reserveBytes()) + ")"));
+                            + " (pushes are rejected below " + Format.bytes(disk.reserveBytes()) + ")"));
         }
         String folder = flags.get("storage.path");
         if (folder != null) {
-            facts.add(new Fact("Data folder", folder));
+            facts.add(new Fact("Data directory", folder));
         }
         Runtime runtime = Runtime.getRuntime();
         facts.add(new Fact(
@@ -103,10 +103,10 @@ public record StatusPage(
         facts.add(new Fact("Commit index", index(node.commitIndex())));
         facts.add(new Fact("Applied index", index(node.appliedIndex())));
         facts.add(new Fact("Snapshot index", index(node.message().getSnapshotIndex())));
-        facts.add(new Fact("Cluster id", clusterId.isEmpty() ? "unknown" : clusterId));
-        facts.add(new Fact("Peer id", node.self().id().toString()));
+        facts.add(new Fact("Cluster ID", clusterId.isEmpty() ? "unknown" : clusterId));
+        facts.add(new Fact("Peer ID", node.self().id().toString()));
         statistics.ifPresent(it -> {
-            facts.add(new Fact("Elections seen since the start", Format.count(it.elections())));
+            facts.add(new Fact("Elections since startup", Format.count(it.elections())));
             facts.add(new Fact(
                     "Entries committed as the leader",
                     Format.count(it.commits())
@@ -114,7 +114,7 @@ public record StatusPage(
                                     ? ""
                                     : ", " + Format.latency(meanOf(it.commitTime(), it.commits())) + " each")));
             facts.add(new Fact(
-                    "Log writes on disk",
+                    "Log writes synced to disk",
                     Format.count(it.logSyncs()) + ", median " + Format.latency(it.logSyncMedian()) + ", p99 "
                             + Format.latency(it.logSyncP99())));
         });

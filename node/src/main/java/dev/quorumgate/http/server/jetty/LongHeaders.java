@@ -66,9 +66,10 @@ public final class LongHeaders extends HttpConnectionFactory {
                     && getHeaderLength() > USUAL_BYTES
                     && !count(getHeaderLength())) {
                 BufferUtil.clear(bytes);
-                badMessage(new HttpException.RuntimeException(
-                        HttpStatus.SERVICE_UNAVAILABLE_503,
-                        "other requests use all memory for long headers; nothing was stored, try again soon"));
+                badMessage(
+                        new HttpException.RuntimeException(
+                                HttpStatus.SERVICE_UNAVAILABLE_503,
+                                "other requests are using all the memory reserved for long headers; nothing was stored, try again soon"));
                 return false;
             }
             return super.parseNext(bytes);

@@ -46,17 +46,20 @@ public final class PassedSocket extends StoppingConnector {
         String own = Long.toString(ProcessHandle.current().pid());
         String count = own.equals(environment.get("LISTEN_PID")) ? environment.getOrDefault("LISTEN_FDS", "") : "";
         if (!count.isEmpty() && !count.equals("1")) {
-            throw new IOException(FLAG + "systemd passes " + count + " sockets, and this node can take only one; leave"
-                    + " one ListenStream= in the socket unit, or use --web.listen-address");
+            throw new IOException(
+                    FLAG + "systemd passes " + count
+                            + " sockets, and this node supports only one; leave one ListenStream= in the socket unit, or use --web.listen-address");
         }
         Channel channel = System.inheritedChannel();
         if (channel instanceof ServerSocketChannel socket && socket.getLocalAddress() instanceof InetSocketAddress) {
             return socket;
         }
-        throw new IOException(FLAG
-                + (channel == null ? "no socket activation file descriptors found" : "not a TCP socket that listens")
-                + "; start this node by a socket unit with ListenStream=PORT, and either scripts/quorumgate or"
-                + " StandardInput=socket in its service unit");
+        throw new IOException(
+                FLAG
+                        + (channel == null
+                                ? "no socket activation file descriptors found"
+                                : "not a listening TCP socket")
+                        + "; start this node from a socket unit with ListenStream=PORT, and either scripts/quorumgate or StandardInput=socket in its service unit");
     }
 
     @Override

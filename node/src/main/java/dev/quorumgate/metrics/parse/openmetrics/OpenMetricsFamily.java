@@ -138,7 +138,7 @@ final class OpenMetricsFamily implements SampleFamily {
 
     private void checkValue(List<Label> labels, double bound, double value) throws MalformedPushException {
         switch (type) {
-            case COUNTER -> require(value >= 0, "a number from 0 up", value);
+            case COUNTER -> require(value >= 0, "a non-negative number", value);
             case INFO -> require(value == 1, "the value 1", value);
             case STATESET -> {
                 require(value == 0 || value == 1, "the value 0 or 1", value);

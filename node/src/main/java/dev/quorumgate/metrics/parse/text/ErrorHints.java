@@ -21,9 +21,7 @@ public final class ErrorHints {
     static final String NO_TIMESTAMP = "nothing may follow the value, neither a comment nor a timestamp";
 
     public static final String PLAIN_NAMES =
-            "plain names have letters, digits and underscores (metric names colons too), and no"
-                    + " digit first; others must be in quotes, as in {\"my-metric\",\"my-label\"=\"1\"} 1, "
-                    + "and need --push.enable-utf8-names";
+            "plain names consist of letters, digits and underscores (metric names colons too), and do not start with a digit; others must be in quotes, as in {\"my-metric\",\"my-label\"=\"1\"} 1, and need --push.enable-utf8-names";
 
     static final String LABEL_VALUE = "a label value must be in double quotes; "
             + "in a shell put the body between single quotes, or write each of its quotes as \\\"";
@@ -61,10 +59,10 @@ public final class ErrorHints {
         }
         char first = token.charAt(0);
         if (first == '$') {
-            return "the shell does not replace variables between single quotes";
+            return "the shell does not expand variables inside single quotes";
         }
         if (first == '"') {
-            return "numbers stand without quotes";
+            return "numbers must not be quoted";
         }
         if (isOnlyLine && token.matches("[+-]?[0-9.]+[A-Za-z_#].*")) {
             return "are these several lines in one? " + DATA_BINARY;
@@ -89,7 +87,7 @@ public final class ErrorHints {
         }
         Matcher grouped = GROUPED.matcher(token);
         if (grouped.matches()) {
-            return Optional.of("numbers have no separators of thousands, and the decimal separator is a point; write "
+            return Optional.of("numbers have no thousands separators, and the decimal separator is a point; write "
                     + token.replace(grouped.group("separator"), "").replace(',', '.'));
         }
         return token.matches("[+-]?[0-9.]*,[0-9]+([eE][+-]?[0-9]+)?")
@@ -103,12 +101,12 @@ public final class ErrorHints {
             return "-e is part of the body, since echo takes no options in sh; use printf 'NAME VALUE\\n'";
         }
         if (startsWith(body, at, end, 0x1F, 0x8B)) {
-            return "the body is compressed; say so with the header Content-Encoding: gzip";
+            return "the body is compressed; set the header Content-Encoding: gzip";
         }
         if (startsWith(body, at, end, '@')) {
             return "is this the name of a file? curl reads it with --data-binary @FILE, not with --data-raw";
         }
-        return "a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE; comments begin with #";
+        return "a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE; comments start with #";
     }
 
     /** The hint for this byte after a name in braces. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Characters that look like others, or are invisible, and occur in text that was copied from a web page or a document. */
 final class LookAlikes {
     private static final int BYTES_MAX = 3;
-    private static final String BLANK = "a blank";
+    private static final String BLANK = "a space";
     private static final String QUOTE = "a plain double quote";
     private static final String MINUS = "a plain minus sign";
 
@@ -53,7 +53,7 @@ final class LookAlikes {
     }
 
     private static String advice(char found) {
-        return "this is the character U+%04X (%s), as copied from a page or a document; write %s instead"
+        return "this is the character U+%04X (%s), probably copied from a web page or a document; write %s instead"
                 .formatted((int) found, Character.getName(found).toLowerCase(Locale.ROOT), MEANT.get(found));
     }
 }

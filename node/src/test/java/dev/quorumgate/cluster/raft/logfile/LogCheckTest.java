@@ -161,7 +161,7 @@ class LogCheckTest {
             assertThatThrownBy(this::check).hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
         }
         Files.write(closed, new byte[intact.length]);
-        assertThatThrownBy(this::check).hasMessageContaining("its header is not that of a log segment");
+        assertThatThrownBy(this::check).hasMessageContaining("it has an invalid segment header");
     }
 
     /** Ratis was killed when it had shortened a closed segment, and before it could rename it. */
@@ -186,18 +186,18 @@ class LogCheckTest {
         assertThatThrownBy(this::check)
                 .hasMessageContaining("entry 5 of the log is missing: the next log segment is '" + open + "'")
                 .hasMessageContaining("Nothing was changed")
-                .hasMessageContaining("put an intact copy of the data folder back");
+                .hasMessageContaining("put an intact copy of the data directory back");
     }
 
     @Test
     void refusesGapsBetweenEntries() throws Exception {
         Files.delete(open);
         write("log_inprogress_10", 11, 1, 10);
-        assertThatThrownBy(this::check).hasMessageContaining("entry 11 is where entry 10 has to be");
+        assertThatThrownBy(this::check).hasMessageContaining("found entry 11 where entry 10 was expected");
 
         Files.delete(open);
         append(open, entry(10, 2, 10));
-        assertThatThrownBy(this::check).hasMessageContaining("entry 10 is of term 2, the one before it of term 3");
+        assertThatThrownBy(this::check).hasMessageContaining("entry 10 has term 2, but the previous entry has term 3");
     }
 
     @Test

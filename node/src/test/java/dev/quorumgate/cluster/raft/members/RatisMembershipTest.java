@@ -148,7 +148,7 @@ class RatisMembershipTest {
                 .startsWith("REMOVED this node, " + victim.name() + ", was removed from cluster " + LocalCluster.ID)
                 // A change has two entries, and the member may have seen only the first one.
                 .containsAnyOf(" at log index " + (index - 1), " at log index " + index)
-                .contains("' is kept. To take part again give it an empty --storage.path");
+                .contains("' is kept. To rejoin, give it an empty --storage.path");
     }
 
     @Tag("long")
@@ -280,7 +280,7 @@ class RatisMembershipTest {
 
         assertThatThrownBy(() -> cluster.change(before.replacing(follower, fourth)))
                 .cause()
-                .hasMessageContaining("more than one voter would differ");
+                .hasMessageContaining("more than one voter would change");
         assertThat(cluster.members()).isEqualTo(before);
         cluster.change(before.addingVoter(fourth));
 

@@ -53,7 +53,7 @@ class SnapshotCatchUpTest {
         WorkingCopy.delete(DataLayout.snapshots(DataLayout.group(cluster.storage(member), LocalCluster.ID.toString())));
 
         assertThatThrownBy(() -> cluster.start(member))
-                .hasMessageContainingAll("begins at index", "the newest snapshot ends at -1");
+                .hasMessageContainingAll("starts at index", "the newest snapshot ends at -1");
     }
 
     /** Returns an index that the snapshots of these members include. */

@@ -39,7 +39,7 @@ class IsolationTest {
         assertThat(resultOf(cluster.pushTo(follower))).isEqualTo(Outcome.ACCEPTED);
         assertThat(cluster.leader()).isNotEqualTo(former);
         cluster.awaitAllPushes(former);
-        assertThatThrownBy(() -> cluster.readOf(former)).hasMessageContaining("has stepped aside");
+        assertThatThrownBy(() -> cluster.readOf(former)).hasMessageContaining("has taken itself out of service");
 
         cluster.comeBack(former);
         assertThat(cluster.readOf(former)).isEqualTo(cluster.pushes());

@@ -486,7 +486,7 @@ class BatcherTest {
 
         assertThatThrownBy(tooMany::join)
                 .hasCauseInstanceOf(NotAppendedException.class)
-                .hasMessageContaining("this node holds 67 other pushes");
+                .hasMessageContaining("this node is already holding 67 other pushes");
         Command small = TestPushes.failure(TestPushes.key("a"), "x".repeat(50_000));
         for (int i = 0; i < 5; i++) { // the last ones are beyond what large ones may take
             assertThat(batcher.append(small)).isNotDone();
@@ -538,7 +538,7 @@ class BatcherTest {
                         .commands()
                         .contains(delete("unreadable"));
                 if (holdsIt) {
-                    next.result.complete(new ProposeResult.Unreadable("node n1, which leads, cannot read it"));
+                    next.result.complete(new ProposeResult.Unreadable("the leader, n1, cannot read it"));
                 } else {
                     next.accept();
                 }
@@ -548,7 +548,7 @@ class BatcherTest {
 
         assertThatThrownBy(unreadable::join)
                 .hasCauseInstanceOf(NotAppendedException.class)
-                .hasMessageContaining("node n1, which leads, cannot read it");
+                .hasMessageContaining("the leader, n1, cannot read it");
         for (CompletableFuture<Outcome> each : readable) {
             assertThat(each.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         }

@@ -173,12 +173,12 @@ class OpenMetricsParserTest {
                         "a negative counter",
                         "# TYPE x counter\nx_total -1\n",
                         2,
-                        "counter \"x\" needs a number from 0 up, got -1"),
+                        "counter \"x\" needs a non-negative number, got -1"),
                 refuses(
                         "no counter",
                         "# TYPE x counter\nx_total NaN\n",
                         2,
-                        "counter \"x\" needs a number from 0 up, got NaN"),
+                        "counter \"x\" needs a non-negative number, got NaN"),
                 refuses(
                         "a counter twice",
                         "# TYPE x counter\nx_total 1\nx_total 1\n",
