@@ -308,7 +308,7 @@ class AdminServiceTest {
 
         assertThatThrownBy(() -> handedOn.createSnapshot(
                         CreateSnapshotRequest.newBuilder().setName("n3").build()))
-                .hasMessageContaining("asked for n3, this node is n1");
+                .hasMessageContaining("the request was for n3, but this node is n1");
     }
 
     @Test

@@ -136,7 +136,7 @@ class ExchangeTest {
 
         byte[] whole = Files.readAllBytes(file);
         Path cut = Files.write(file.resolveSibling("cut"), Arrays.copyOf(whole, whole.length - 1));
-        assertThat(cli.run("import", cut.toString(), "--undo-deletions").err()).contains("is cut off");
+        assertThat(cli.run("import", cut.toString(), "--undo-deletions").err()).contains("is truncated");
         assertThat(samples(gateway)).hasSize(2);
         cli.require("import", file.toString(), "--match=job=\"a\"", "--undo-deletions");
         assertThat(samples(gateway)).contains(sample("a", 1));

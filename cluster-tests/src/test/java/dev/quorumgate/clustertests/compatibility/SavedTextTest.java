@@ -135,7 +135,7 @@ class SavedTextTest {
         causes.put("-e m 3.14\n", "echo takes no options in sh; use printf");
         causes.put("a 1\\n\n", "where a line should end; printf");
         causes.put("-en a 1\n", "echo takes no options in sh; use printf");
-        causes.put("gr\u00F6\u00DFe 5\n", "plain names have letters");
+        causes.put("gr\u00F6\u00DFe 5\n", "plain names consist of letters");
         causes.put("a 1\\nb 2\n", "where a line should end; printf");
         return causes.entrySet().stream().map(each -> arguments(each.getKey(), each.getValue()));
     }

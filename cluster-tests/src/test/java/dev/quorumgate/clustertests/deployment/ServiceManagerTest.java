@@ -53,8 +53,8 @@ class ServiceManagerTest {
 
         ClusterNode first = cluster.node("n1");
         first.start();
-        first.log().awaitSaying("the first start waits for");
-        listener.log().awaitSaying("READY=1 STATUS=the first start waits for");
+        first.log().awaitSaying("bootstrap is waiting for");
+        listener.log().awaitSaying("READY=1 STATUS=bootstrap is waiting for");
 
         cluster.startAll();
         listener.log().awaitSaying("READY=1 STATUS=node n1, one of 3");

@@ -264,7 +264,7 @@ class ServiceTest {
                 "doctor warns",
                 () -> assertThat(machines.run(OPERATOR, doctor).output())
                         .contains("CN=gateway: expires in")
-                        .containsPattern("host3 .*expires in"));
+                        .containsPattern("host3: .*expires in"));
         Waiting.until("the alert fires", fires::call);
 
         cluster.runAll(OPERATOR, steps);
@@ -432,7 +432,7 @@ class ServiceTest {
         cluster.setUp("host1");
 
         assertThat(machines.require("host1", "systemctl status quorumgate"))
-                .contains("Status: \"the first start waits for");
+                .contains("Status: \"bootstrap is waiting for");
         assertThat(machines.run("host1", doctor).output())
                 .contains("host2:9192", "host3:9192", "refused")
                 .doesNotContain("recover");
@@ -445,7 +445,7 @@ class ServiceTest {
         Waiting.untilAsserted(
                 "doctor names the cause",
                 () -> assertThat(machines.run("host1", doctor).output())
-                        .containsPattern("host2:9192[^\\n]*is not signed by an authority in"));
+                        .containsPattern("host2:9192[^\\n]*is not signed by a CA in"));
         Waiting.untilAsserted(
                 "doctor finds the certificate of another host",
                 () -> assertThat(machines.run("host3", doctor).output()).contains("it is not valid for host3"));

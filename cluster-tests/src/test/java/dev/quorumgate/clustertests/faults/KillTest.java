@@ -54,10 +54,10 @@ class KillTest {
 
         member.kill();
         Waiting.until(
-                "the leader warns of the member", () -> lastAboutMembers(log).contains("does not answer"));
+                "the leader warns of the member", () -> lastAboutMembers(log).contains("does not respond"));
         member.start();
         Waiting.until(
-                "the leader reports its return", () -> lastAboutMembers(log).contains("answers again"));
+                "the leader reports its return", () -> lastAboutMembers(log).contains("is responding again"));
 
         assertThat(log.linesOfThisLife())
                 .noneMatch(line -> line.contains("Follower failed") || line.contains("Connection refused: "));

@@ -42,7 +42,7 @@ class MajorityLossTest {
         assertThat(survivor.gateway().push(GROUP, "last_success 1\n").status()).isEqualTo(200);
         killAllBut(survivor, cluster);
         // Before, what it hands on may have been sent to the leader that was, and then it cannot say what came of it.
-        Waiting.until("it knows no leader", () -> !survivor.gateway().isReady());
+        Waiting.until("it has no known leader", () -> !survivor.gateway().isReady());
 
         Answer push = survivor.gateway().push(GROUP, "last_success 2\n");
 
@@ -50,7 +50,7 @@ class MajorityLossTest {
         assertThat(push.header("Retry-After")).isNotEmpty();
         assertThat(push.text())
                 .contains("not stored, it is safe to send it again")
-                .containsAnyOf("this node knows no leader", "did not answer");
+                .containsAnyOf("this node has no known leader", "did not respond");
         assertThat(push.latency()).isLessThan(PUSH_TIMEOUT.plus(SLACK));
         assertSaysThatItIsAlone(survivor, cluster);
 
@@ -128,7 +128,7 @@ class MajorityLossTest {
         Answer scrape = survivor.gateway().scrape();
 
         assertThat(scrape.status()).isEqualTo(503);
-        assertThat(scrape.text()).contains("no majority confirmed", "no answer from " + missing);
+        assertThat(scrape.text()).contains("no majority confirmed", "no response from " + missing);
         assertThat(scrape.latency()).isLessThan(SCRAPE_TIMEOUT.plus(SLACK));
         assertThat(survivor.gateway().get("/-/healthy").status()).isEqualTo(200);
         assertThat(survivor.gateway().get("/-/ready").status()).isEqualTo(503);

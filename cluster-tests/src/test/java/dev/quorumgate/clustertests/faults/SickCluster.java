@@ -232,10 +232,10 @@ final class SickCluster {
     private Faults.Step expireCertificate(ClusterNode victim) throws Exception {
         Path file = certificates.certificate(victim.name());
         String valid = Files.readString(file);
-        long before = linesWith(victim, "authorities reloaded");
+        long before = linesWith(victim, "CAs reloaded");
         Instant end = Instant.now().plus(CERTIFICATE_LIFE);
         certificates.endAt(victim.name(), end);
-        Waiting.until(victim + " loads the certificate", () -> linesWith(victim, "authorities reloaded") > before);
+        Waiting.until(victim + " loads the certificate", () -> linesWith(victim, "CAs reloaded") > before);
         Waiting.until(end);
         return () -> Files.writeString(file, valid);
     }

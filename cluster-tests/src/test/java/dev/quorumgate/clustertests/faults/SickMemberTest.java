@@ -336,7 +336,7 @@ class SickMemberTest {
             for (ClusterNode node : nodes) {
                 assertThat(node.gateway().get("/-/ready").text())
                         .as(node.name())
-                        .doesNotContain("stepped aside");
+                        .doesNotContain("taken itself out of service");
             }
             return Instant.now().isAfter(end);
         });

@@ -74,7 +74,7 @@ class RulesTest {
         String lockout = "access: [{user: ann, may: push}]";
         Cli.Result tried = cli.runWith(lockout, "rules", "apply", "-", "--dry-run");
         assertThat(tried.exitCode()).isZero();
-        assertThat(tried.err()).contains("\"ann\" cannot log in", "no user may scrape", "needs --yes");
+        assertThat(tried.err()).contains("\"ann\" cannot authenticate", "no user may scrape", "needs --yes");
         assertThat(cli.runWith(lockout, "rules", "diff", "-").err()).contains("every client gets 403", "needs --yes");
         assertThat(cli.runWith(lockout, "rules", "apply", "-").exitCode()).isEqualTo(6);
         assertThat(cli.require("rules", "get").out()).isEqualTo("rules: []\n");

@@ -88,7 +88,7 @@ class LargeWorkerTest {
         Answer answer = cluster.node("n1").gateway().push("/job/flink", body(1));
 
         assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.text()).contains("the one with the least memory");
+        assertThat(answer.text()).contains("the member with the least memory");
         assertThat(cluster.node("n3").gateway().push("/job/small", "m 1\n").status())
                 .isEqualTo(200);
     }

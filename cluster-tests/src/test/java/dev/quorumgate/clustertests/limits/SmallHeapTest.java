@@ -78,7 +78,7 @@ class SmallHeapTest {
             assertThat(node.isRunning()).isTrue();
             assertThat(node.log().says("NOMEMORY")).isFalse();
         }
-        assertThat(cluster.cli().run("doctor", "--all").out()).contains("holds about this: ", "OTLP senders");
+        assertThat(cluster.cli().run("doctor", "--all").out()).contains("estimated usage: ", "OTLP senders");
     }
 
     /** The leader has the usual heap, so only the report of the small member can limit the tables. */
@@ -110,9 +110,9 @@ class SmallHeapTest {
             answer = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
         }
         assertThat(answer.status()).as(answer.text()).isEqualTo(507);
-        small.log().awaitSaying("it holds about this");
+        small.log().awaitSaying("estimated usage");
         assertThat(small.log().lines())
-                .anyMatch(line -> line.matches(".*it holds about this: .*groups [0-9.]+ MiB.*delete groups.*"));
+                .anyMatch(line -> line.matches(".*estimated usage: .*groups [0-9.]+ MiB.*delete groups.*"));
     }
 
     @Test

@@ -123,7 +123,7 @@ class LostDiskOfTheFirstNodeTest {
             Answer ready = gateway.get("/-/ready");
             assertThat(ready.status()).isEqualTo(503);
             assertThat(ready.text()).contains("has this node, n1, as a member");
-            process.log().awaitSaying("this node takes no pushes: cluster ");
+            process.log().awaitSaying("this node is rejecting pushes: cluster ");
             Cli cli = Cli.of(run, List.of(address.admin()));
             Waiting.until("health names the reason", () -> {
                 Cli.Result health = cli.run("health");

@@ -279,7 +279,7 @@ class MembershipTest {
                 .last()
                 .asString()
                 .contains("this node cannot join the cluster at ")
-                .contains("its data folder belongs to cluster ")
+                .contains("its data directory belongs to cluster ")
                 .contains("give it an empty --storage.path");
     }
 
@@ -343,7 +343,7 @@ class MembershipTest {
         assertThat(node.log().linesOfThisLife())
                 .filteredOn(line -> line.contains("this node stops: "))
                 .hasSizeLessThanOrEqualTo(1);
-        assertThat(node.log().says("' is kept. To take part again give it an empty --storage.path"))
+        assertThat(node.log().says("' is kept. To rejoin, give it an empty --storage.path"))
                 .isTrue();
     }
 

@@ -50,8 +50,8 @@ class RecoverTest {
         assertThat(plan.get("voters_here").getAsJsonArray()).hasSize(1);
         assertThat(plan.get("voters_missing").getAsJsonArray()).hasSize(2);
         assertThat(plan.get("lost").getAsString())
-                .startsWith(
-                        "what only n1, n2 had after entry " + plan.get("index").getAsLong());
+                .startsWith("any entries that only n1, n2 had after entry "
+                        + plan.get("index").getAsLong());
 
         Cli.Result unasked = cli.run("recover", "apply", folder);
         assertThat(unasked.exitCode()).isEqualTo(6);
@@ -165,7 +165,7 @@ class RecoverTest {
         Cli.Result unasked = cli.run("recover", "apply", folder, "--yes");
         assertThat(unasked.exitCode()).isEqualTo(6);
         assertThat(unasked.err())
-                .contains("the cluster may be running: n1 listens, but cannot be asked: ", "give --tls-ca-file");
+                .contains("the cluster may be running: n1 is listening, but cannot be queried: ", "pass --tls-ca-file");
 
         Cli.Result asked = cli.with(
                         "QUORUMGATE_TLS_CA_FILE", certificates.authority().toString())
@@ -190,7 +190,7 @@ class RecoverTest {
             Folders.delete(cluster.node(name).storage());
             cluster.node(name).start();
         }
-        cluster.node("n1").log().awaitSaying("the first start waits for n3 to answer");
+        cluster.node("n1").log().awaitSaying("bootstrap is waiting for n3 to respond");
 
         cluster.cli().require("recover", "apply", cluster.node("n3").storage().toString(), "--yes");
     }

@@ -40,7 +40,7 @@ class SameFlagsTest {
             first.kill();
             Folders.delete(first.storage());
             first.start();
-            first.log().awaitSaying("waits to be added");
+            first.log().awaitSaying("is waiting to be added");
             cluster.cli().require("member", "replace", "n1", "--wait=60s");
         }
         first.kill();
@@ -77,6 +77,6 @@ class SameFlagsTest {
         cluster.node("n2").start();
 
         assertThat(cluster.node("n2").process().awaitExit()).isNotZero();
-        cluster.node("n2").log().awaitSaying("give --backup.restore-from to all");
+        cluster.node("n2").log().awaitSaying("set --backup.restore-from on all of them");
     }
 }

@@ -57,7 +57,7 @@ class AlarmTest {
 
         assertThat(cli.require("alarm", "list").out())
                 .containsPattern("MEMBER +KIND +SINCE +DETAIL")
-                .containsPattern("n1 +NOSPACE .*24 MiB are to be kept free");
+                .containsPattern("n1 +NOSPACE .*24 MiB must stay free");
         assertThat(cli.require("alarm", "list", "-o", "yaml").out()).contains("kind: NOSPACE");
         assertThat(cli.require("alarm", "list", "-o", "json")
                         .json()

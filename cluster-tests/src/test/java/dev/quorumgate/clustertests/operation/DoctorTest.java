@@ -133,7 +133,7 @@ class DoctorTest {
 
         Cli.Result refused = cli.runWith(rules, "rules", "apply", "-", "-o", "json");
         assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(6);
-        assertThat(refused.err()).contains("on n2, \"etl\" cannot log in", "add --yes");
+        assertThat(refused.err()).contains("on n2, \"etl\" cannot authenticate", "add --yes");
         assertThat(refused.json().get("applied").getAsBoolean()).isFalse();
         assertThat(withoutUsers.gateway().scrape().status()).isEqualTo(200);
 

@@ -130,7 +130,7 @@ public class TlsClusterTest {
         assertRefused(
                 operator(cluster, operators, "expired").run("status", PATIENT),
                 "does not accept this node's certificate");
-        assertRefused(operator(cluster, strange, "olga").run("status", PATIENT), "is not signed by an authority in");
+        assertRefused(operator(cluster, strange, "olga").run("status", PATIENT), "is not signed by a CA in");
         assertThat(nobody.run("status").exitCode()).isIn(UNREACHABLE, AUTHENTICATION);
         awaitOneSaying(cluster, "the certificate of CN=olga, issued by CN=test authority");
         awaitOneSaying(cluster, "the certificate of CN=expired expired on ");
@@ -212,7 +212,7 @@ public class TlsClusterTest {
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: --cluster.tls-cert-file: file '")
-                .contains("would be refused by all others: the certificate of CN=n1 expired on ");
+                .contains("would be rejected by all other nodes: the certificate of CN=n1 expired on ");
     }
 
     private static void assertRefused(Cli.Result result, String why) {
@@ -225,7 +225,7 @@ public class TlsClusterTest {
         Waiting.until(
                 node + " has reloaded its files, time " + times,
                 () -> node.log().lines().stream()
-                                .filter(line -> line.contains("certificate and authorities reloaded"))
+                                .filter(line -> line.contains("certificate and CAs reloaded"))
                                 .count()
                         >= times);
     }
@@ -257,12 +257,12 @@ public class TlsClusterTest {
 
         cli.require("tls", "renew", "--authority", "--dir=" + tls);
         Files.write(file(run, "all", "node.crt"), Files.readAllBytes(tls.resolve("host1/tls.crt")));
-        node.log().awaitSaying("authorities reloaded");
+        node.log().awaitSaying("CAs reloaded");
         Files.write(file(run, "all", "ca.crt"), Files.readAllBytes(tls.resolve("host1/ca.crt")));
         Waiting.until(
                 "the second reload",
                 () -> node.log().lines().stream()
-                                .filter(line -> line.contains("authorities reloaded"))
+                                .filter(line -> line.contains("CAs reloaded"))
                                 .count()
                         == 2);
 

@@ -226,7 +226,7 @@ class VerbsTest {
         expect(only, 5, "no leader has a quorum|leader", "leader show");
         expect(only, 5, "leader|majority", "leader transfer");
         expect(only, 5, "leader|majority", "health --timeout 6s");
-        expect(only, 5, "this node knows no leader", "push - --job etl --timeout 3s", "m 1\n");
+        expect(only, 5, "this node has no known leader", "push - --job etl --timeout 3s", "m 1\n");
         expect(only, 0, "no majority, nothing can be stored", "status");
         leader.process().resume();
         killed.start();

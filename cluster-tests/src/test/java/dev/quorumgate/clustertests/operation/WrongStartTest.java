@@ -104,7 +104,7 @@ class WrongStartTest {
             assertRefuses(
                     bad,
                     "Address already in use",
-                    "another address, as by --web.listen-address=127.0.0.1:" + (port + 1),
+                    "another address, for example with --web.listen-address=127.0.0.1:" + (port + 1),
                     "quorumgate import http://localhost:" + port);
         }
     }
@@ -130,7 +130,8 @@ class WrongStartTest {
 
         assertThat(check.awaitExit()).isEqualTo(CANNOT_START);
         assertThat(String.join("\n", check.log().lines()))
-                .containsSubsequence("Cache-Control", "gone.pem", "is not a folder", "not a file of a Pushgateway");
+                .containsSubsequence(
+                        "Cache-Control", "gone.pem", "is not a directory", "not a Pushgateway persistence file");
     }
 
     @Tag("long")
@@ -172,7 +173,7 @@ class WrongStartTest {
 
         node.start();
 
-        assertRefuses(node, "--persistence.file: '" + file + "' is cut off", "move it away");
+        assertRefuses(node, "--persistence.file: '" + file + "' is truncated", "move it away");
     }
 
     @Test
@@ -185,7 +186,7 @@ class WrongStartTest {
 
         second.start();
 
-        assertRefuses(second, "data folder '", "is in use by process " + first.pid(), "--storage.path");
+        assertRefuses(second, "data directory '", "is in use by process " + first.pid(), "--storage.path");
         assertThat(first.isRunning()).isTrue();
     }
 
@@ -215,7 +216,7 @@ class WrongStartTest {
 
         node.start();
 
-        assertRefuses(node, "data folder '" + file + "' is not a folder", "--storage.path");
+        assertRefuses(node, "data directory '" + file + "' is not a directory", "--storage.path");
     }
 
     @Test
@@ -226,7 +227,7 @@ class WrongStartTest {
 
         node.start();
 
-        assertRefuses(node, "data folder '" + folder + "/data' is not writable for user '", "change its owner");
+        assertRefuses(node, "data directory '" + folder + "/data' is not writable for user '", "change its owner");
     }
 
     @Test
@@ -242,7 +243,7 @@ class WrongStartTest {
                 .hasSize(2)
                 .first()
                 .asString()
-                .contains("warning: data folder '" + folder + "' is not writable");
+                .contains("warning: data directory '" + folder + "' is not writable");
     }
 
     @Test
@@ -283,9 +284,9 @@ class WrongStartTest {
         assertRefuses(
                 wiped.process(),
                 "member '" + wiped + "' is known to '",
-                "by another data folder",
+                "with a different data directory",
                 "must not vote again under its old name",
-                "Put the old data folder back");
+                "Put the old data directory back");
         assertThat(cluster.leader().gateway().push("/job/a", "m 1\n").status()).isEqualTo(200);
     }
 

@@ -301,7 +301,7 @@ class BrowserTest {
         browser.run("window.fetch = async () => new Response('<h1>Bad gateway</h1>',"
                 + " {status: 502, headers: {'Content-Type': 'text/html'}})");
 
-        browser.await("#unreachable", "in place of the node (502)");
+        browser.await("#unreachable", "instead of the node (502)");
         assertThat(browser.text("tr.group")).contains("job=\"a\"", "s ago").doesNotContain("NaN");
         browser.click("[data-open]");
         browser.await(".opening", "Could not be opened");

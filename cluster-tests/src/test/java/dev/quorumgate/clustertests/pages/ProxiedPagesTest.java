@@ -46,7 +46,7 @@ class ProxiedPagesTest {
         browser.click(".bar nav a[href=cluster]");
         browser.await(".members", "ready");
         browser.click(".bar nav a[href=status]");
-        browser.await("#main", "Data folder");
+        browser.await("#main", "Data directory");
         browser.click(".bar nav a[href=groups]");
         browser.awaitScript();
         browser.click("tr.group [data-delete]");

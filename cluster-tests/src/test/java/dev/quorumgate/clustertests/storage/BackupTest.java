@@ -135,7 +135,8 @@ class BackupTest {
         cluster.restore(third, Path.of(file));
         third.start();
         assertThat(third.process().awaitExit()).isEqualTo(1);
-        assertThat(String.join("\n", third.log().lastLines(1))).contains("is known to 'n", "by another data folder");
+        assertThat(String.join("\n", third.log().lastLines(1)))
+                .contains("is known to 'n", "with a different data directory");
 
         Folders.delete(third.storage());
         Files.move(restored, third.storage());

@@ -59,7 +59,7 @@ class DamageTest {
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: the Raft log in '" + damaged.storage())
-                .contains("is damaged", "put an intact copy of the data folder back");
+                .contains("is damaged", "put an intact copy of the data directory back");
         load.awaitMore(PUSHES);
         scenario.endAndCheck();
     }
@@ -98,7 +98,7 @@ class DamageTest {
                 .asString()
                 .startsWith("quorumgate serve: the Raft log in '" + node.storage())
                 .contains("log segment '" + segment + "' is damaged at byte " + length + ": entry ")
-                .contains("Nothing was changed", "put an intact copy of the data folder back", "recover plan");
+                .contains("Nothing was changed", "put an intact copy of the data directory back", "recover plan");
         assertThat(DamagedFiles.digests(node.storage().resolve("raft"))).isEqualTo(before);
 
         DamagedFiles.flipBit(segment, length, 6);
@@ -133,7 +133,7 @@ class DamageTest {
         assertThat(node.gateway().scrapePushed().text()).isEqualTo(acknowledged);
         assertThat(node.log().linesOfThisLife())
                 .anyMatch(line -> line.contains("was not completely written when this node stopped")
-                        && line.contains("cut off at byte " + half + " of log segment '" + segment + "'"));
+                        && line.contains("truncated at byte " + half + " of log segment '" + segment + "'"));
     }
 
     private static ClusterNode startWithPushes(TestRun run, int pushes) throws Exception {
@@ -164,7 +164,7 @@ class DamageTest {
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: snapshot '" + damaged.storage())
-                .contains("is damaged", "Stop another member, copy its newest folder");
+                .contains("is damaged", "Stop another member, copy its newest directory");
         load.awaitMore(PUSHES);
         scenario.endAndCheck();
     }

@@ -56,7 +56,7 @@ class NoSpaceTest {
         assertThat(refused.text())
                 .startsWith("not stored: the disk of n1 (")
                 .contains(
-                        "24 MiB are to be kept free) is nearly full; free some space there. Scrapes and deletions go on");
+                        "24 MiB must stay free) is nearly full; free some space there. Scrapes and deletions still work");
         assertThat(refused.header("Retry-After")).isEqualTo("10");
         assertThat(node.gateway().delete("/job/deleted").status()).isEqualTo(202);
         Answer scrape = node.gateway().scrapePushed();
@@ -78,7 +78,7 @@ class NoSpaceTest {
         assertThat(node.log().linesOfThisLife())
                 .last()
                 .asString()
-                .contains("are free on the disk of '" + node.storage() + "', 24 MiB are to be kept free")
+                .contains("are free on the disk of '" + node.storage() + "', 24 MiB must stay free")
                 .contains("(--storage.reserve); free some space", "then start this node again");
         disk.free();
         node.start();
@@ -113,8 +113,8 @@ class NoSpaceTest {
             Answer refused = awaitRefusal(node);
             assertThat(refused.text())
                     .startsWith("not stored: the disks of " + first + " (")
-                    .contains(" free, 24 MiB are to be kept free), " + second + " (")
-                    .contains("are nearly full; free some space there. Scrapes and deletions go on");
+                    .contains(" free, 24 MiB must stay free), " + second + " (")
+                    .contains("are nearly full; free some space there. Scrapes and deletions still work");
         }
         assertThat(leader.gateway().delete("/job/deleted").status()).isEqualTo(202);
         for (ClusterNode node : cluster.all()) {

@@ -39,7 +39,8 @@ class ScheduledBackupTest {
         gateway.push("/job/other", "other 1\n");
         gateway.get("/ping/job/etl/3");
         Waiting.until("the backups fail", () -> gateway.nodeMetrics().valueOf("quorumgate_backup_failing") == 1);
-        assertThat(cli.run("doctor", "-o", "json").out()).contains("scheduled backups fail", "no such file or folder");
+        assertThat(cli.run("doctor", "-o", "json").out())
+                .contains("scheduled backups fail", "no such file or directory");
 
         Files.createDirectory(folder);
         for (ClusterNode node : cluster.all()) {
@@ -87,7 +88,7 @@ class ScheduledBackupTest {
         byte[] bytes = Files.readAllBytes(object);
         Path cut = Files.write(object.resolveSibling("cut"), Arrays.copyOf(bytes, bytes.length - 1));
 
-        assertThat(cluster.cli().run("import", cut.toString()).err()).contains("nothing was imported", "cut off");
+        assertThat(cluster.cli().run("import", cut.toString()).err()).contains("nothing was imported", "truncated");
         assertThat(node.gateway().scrapePushed().text()).doesNotContain("etl");
         cluster.cli().require("import", object.toString());
         assertThat(node.gateway().scrapePushed().text()).contains("rows{instance=\"\",job=\"etl\"} 7");

@@ -36,7 +36,7 @@ class WrongFolderTest {
         Path group = list(raft, "").get(0);
 
         assertRefusesWithout(
-                list(raft, ""), node, "lacks 'raft/" + group.getFileName() + "', the folder of its cluster");
+                list(raft, ""), node, "lacks 'raft/" + group.getFileName() + "', the directory of its cluster");
         assertRefusesWithout(list(group, "current"), node, "/current/raft-meta' with the term and the vote");
         assertRefusesWithout(
                 list(group.resolve("current"), "raft-meta"), node, "raft-meta' with the term and the vote");
@@ -76,8 +76,8 @@ class WrongFolderTest {
 
         assertRefuses(
                 first,
-                "'n2' at " + second.address().admin() + " knows member 'n1' by another data folder",
-                "Put the data folder back that 'n1' had last",
+                "'n2' at " + second.address().admin() + " knows member 'n1' by a different data directory",
+                "Put back the data directory that 'n1' last used",
                 "quorumgate member replace n1");
 
         // When no other member runs, the old folder may start; its cluster has another id.

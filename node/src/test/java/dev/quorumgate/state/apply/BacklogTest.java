@@ -184,7 +184,7 @@ class BacklogTest {
                     .cause()
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining(
-                            kind.equals("keys") ? "at least 500 of 4000 groups" : "completes it by itself");
+                            kind.equals("keys") ? "at least 500 of 4000 groups" : "will complete it automatically");
         }
     }
 
@@ -198,7 +198,7 @@ class BacklogTest {
                 })
                 .join();
 
-        assertThat(outcome.toString()).contains("DENIED", "it was carried out for 500 of 4000 groups");
+        assertThat(outcome.toString()).contains("DENIED", "it was applied to 500 of 4000 groups");
         assertThat(storedKeys()).hasSize(GROUPS - 500);
     }
 

@@ -16,20 +16,20 @@ class AccessCheckTest {
         assertThat(check(member("n1"), ahead, member("n3")))
                 .singleElement()
                 .asString()
-                .startsWith("ERROR n1, n3: \"etl\" cannot log in");
+                .startsWith("ERROR n1, n3: \"etl\" cannot authenticate");
     }
 
     @Test
     void warnsAboutDifferentUsersAlsoWithoutRules() {
         assertThat(check(member("n1", "etl"), member("n2", "etl"), member("n3")))
                 .containsExactly("WARNING cluster: the members identify clients differently:"
-                        + " n1, n2 have passwords for \"etl\"; n3 has no users");
+                        + " n1, n2 have basic auth for \"etl\"; n3 has no users");
     }
 
     @Test
     void leavesOutMembersOfAnEarlierVersion() {
         assertThat(check(member("n1", "etl").addAccessUsers("etl"), member("n2").clearLogins()))
-                .containsExactly("OK cluster: n1 has passwords for \"etl\"");
+                .containsExactly("OK cluster: n1 has basic auth for \"etl\"");
     }
 
     private static DiagnoseReply.Builder member(String name, String... users) {
