@@ -603,7 +603,7 @@ class PagesTest extends SharedServer {
                         "docs?page=docs/runbooks/QuorumgateJobOverdue.md",
                         "docs?page=docs/internals/raft.md");
         assertThat(server.get("/docs").text())
-                .containsSubsequence(">Start<", ">Use<", ">Operate<", ">Look up<", ">Develop<");
+                .containsSubsequence(">Start<", ">Use<", ">Operate<", ">Reference<", ">Develop<");
         assertThat(server.get("/docs?page=../openapi.json").status()).isEqualTo(404);
     }
 
