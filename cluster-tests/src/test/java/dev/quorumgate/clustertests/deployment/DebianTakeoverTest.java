@@ -106,6 +106,20 @@ class DebianTakeoverTest {
         assertThat(run(1)).contains("remove --persistence.file");
     }
 
+    @Test
+    void readsCommentsAndQuotesAsTheNodeDoes() throws Exception {
+        write("/etc/quorumgate/flags", "--log.level=info # was --persistence.file=/old\n");
+        assertThat(run(0)).contains("taking over");
+
+        write(FLAGS, "ARGS=--web.config.file=/etc/web.yml");
+        write("/etc/quorumgate/flags", "--log.level=info #later: --web.config.file=/etc/web.yml\n");
+        assertThat(run(0)).contains("is not read");
+
+        write("/srv/q/identity", "");
+        write("/etc/quorumgate/flags", "--storage.path = \"/srv/q\" \\\n");
+        assertThat(run(0)).isEmpty();
+    }
+
     private Path copy() {
         return root.resolve("run/quorumgate-takeover/pushgateway.data");
     }
