@@ -89,7 +89,10 @@ public final class NodeConfigReader {
                 !reader.values.get(Flag.CLUSTER_JOIN).isEmpty(),
                 reader.values.asArguments().stream()
                         .filter(flag -> flag.matches("--(web\\.config\\.file|(cluster|admin)\\.tls-).*"))
-                        .toList());
+                        .toList(),
+                reader.problems.isEmpty()
+                        ? Optional.empty()
+                        : Optional.ofNullable(new InvalidConfigException(reader.problems).getMessage()));
     }
 
     private NodeConfig read(Map<String, String> environment) {

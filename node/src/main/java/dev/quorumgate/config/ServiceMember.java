@@ -13,13 +13,20 @@ import java.util.Optional;
  * @param initialMembers the value of {@code --cluster.initial-members}
  * @param joins whether {@code --cluster.join} is set
  * @param securityFlags the flags that enable TLS and authentication
+ * @param errors in the settings; the other components may then be wrong
  */
 public record ServiceMember(
-        Path storage, String name, Optional<String> initialMembers, boolean joins, List<String> securityFlags) {
-    /** Returns nothing on a machine without the service. */
+        Path storage,
+        String name,
+        Optional<String> initialMembers,
+        boolean joins,
+        List<String> securityFlags,
+        Optional<String> errors) {
+    /** Returns nothing on a machine without the service. A service may have variables, but no flags file. */
     public static Optional<ServiceMember> of(Map<String, String> environment, Machine machine) {
         return Optional.ofNullable(environment.get(LocalService.VARIABLE))
-                .map(file -> NodeConfigReader.readServiceMember(List.of("@" + file), environment, machine));
+                .map(file -> NodeConfigReader.readServiceMember(
+                        Files.notExists(Path.of(file)) ? List.of() : List.of("@" + file), environment, machine));
     }
 
     /** Whether this is the data directory of the service. It need not exist. */

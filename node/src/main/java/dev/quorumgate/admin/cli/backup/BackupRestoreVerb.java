@@ -84,7 +84,7 @@ public final class BackupRestoreVerb extends Verb {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }
         target.serviceChanges()
-                .forEach(change -> say("warning: before you start the service, " + change + " in its settings"));
+                .forEach(change -> say("warning: before the start, change the settings of the service: " + change));
         say(isDryRun ? "nothing was created: this is a dry run" : "created '" + target.storage() + "'");
         return ExitCode.DONE;
     }

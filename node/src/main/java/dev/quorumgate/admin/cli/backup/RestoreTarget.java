@@ -35,6 +35,11 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
                 .orElseThrow(() ->
                         usage.apply("--storage.path is required, because this machine has no quorumgate service"));
         Optional<ServiceMember> owner = service.filter(each -> each.owns(storage));
+        Optional<String> errors = owner.flatMap(ServiceMember::errors);
+        if (errors.isPresent() && (path.isEmpty() || list.isEmpty())) {
+            throw usage.apply("correct the settings of the service, or pass --storage.path, --node and --members: "
+                    + errors.get());
+        }
         Optional<String> members = list.or(() -> owner.flatMap(ServiceMember::initialMembers));
         if (members.isEmpty() && owner.filter(ServiceMember::joins).isPresent()) {
             throw usage.apply(
@@ -61,6 +66,7 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
     /** What the operator must change in the settings of the service before it can start with the restored data. */
     List<String> serviceChanges() {
         List<String> changes = new ArrayList<>();
+        service.flatMap(ServiceMember::errors).ifPresent(errors -> changes.add("correct " + errors));
         owner().ifPresent(own -> {
             if (!own.name().equals(node)) {
                 changes.add("set --cluster.node-id=" + node);

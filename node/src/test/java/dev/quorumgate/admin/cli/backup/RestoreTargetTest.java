@@ -65,6 +65,17 @@ class RestoreTargetTest {
                 .hasMessageStartingWith("--members is required");
     }
 
+    @Test
+    void aTypoInTheSettingsDoesNotYieldASingleNode() throws IOException {
+        String typo = "--cluster.initial-member=a,b,c";
+
+        assertThatThrownBy(() -> target(typo, "", "")).hasMessageContaining("did you mean --cluster.initial-members");
+        assertThat(target(typo, "/rehearsal", "").serviceChanges())
+                .singleElement()
+                .asString()
+                .contains("unknown flag");
+    }
+
     private RestoreTarget target(String flags, String path, String members) throws IOException {
         Map<String, String> environment = Map.of(
                 "QUORUMGATE_STORAGE_PATH",
