@@ -2,6 +2,7 @@ package dev.quorumgate.config;
 
 import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.UnicodeText;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -10,23 +11,31 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** {@code @FILE} among the arguments: the lines of the file take its place, as in the Pushgateway. */
 final class ArgumentFiles {
     private static final int FILES_MAX = 100;
 
-    private ArgumentFiles() {}
+    private final Map<String, String> environment;
+    private final Problems<Flag> problems;
+
+    ArgumentFiles(Map<String, String> environment, Problems<Flag> problems) {
+        this.environment = environment;
+        this.problems = problems;
+    }
 
     /** Replaces each {@code @FILE} by the arguments in it. {@link FlagsLine} has the syntax. */
-    static List<String> expand(List<String> commandLine, Problems<Flag> problems) {
+    List<String> expand(List<String> commandLine) {
         List<String> arguments = new ArrayList<>(commandLine);
         int filesRead = 0;
         for (int i = 0; i < arguments.size(); i++) {
             if (arguments.get(i).startsWith("@")) {
                 String file = arguments.remove(i);
                 if (++filesRead <= FILES_MAX) {
-                    arguments.addAll(i, read(file, problems));
+                    arguments.addAll(i, read(file));
                 } else if (filesRead == FILES_MAX + 1) {
                     problems.add(file + ": more than " + FILES_MAX + " flags files; does a file include itself?");
                 }
@@ -36,7 +45,7 @@ final class ArgumentFiles {
         return arguments;
     }
 
-    private static List<String> read(String argument, Problems<Flag> problems) {
+    private List<String> read(String argument) {
         try {
             List<String> lines = UnicodeText.decode(Files.readAllBytes(Path.of(argument.substring(1))))
                     .lines()
@@ -58,17 +67,41 @@ final class ArgumentFiles {
     }
 
     /** An existing path is never split, because the node would start without the data that it has stored there. */
-    private static List<String> readLine(String line, Consumer<String> problems) {
+    private List<String> readLine(String line, Consumer<String> errors) {
         List<String> arguments = FlagsLine.split(line);
         String wholeValue = line.replaceFirst("^--[^=]*=", "");
-        if (arguments.isEmpty() || arguments.get(0).endsWith(wholeValue) || !isInUse(wholeValue)) {
-            return arguments;
+        if (!arguments.isEmpty() && !arguments.get(0).endsWith(wholeValue) && isInUse(wholeValue)) {
+            if (arguments.size() > 1) {
+                errors.accept("this looks like several flags, but the path '" + wholeValue
+                        + "' is in use. Rename the path and put each flag on its own line, or put the path in quotes");
+            }
+            return List.of(line);
         }
-        if (arguments.size() > 1) {
-            problems.accept("this looks like several flags, but the path '" + wholeValue
-                    + "' is in use. Rename the path and put each flag on its own line, or put the path in quotes");
+        if (arguments.stream().anyMatch(FlagsLine::hasOpenQuote)) {
+            errors.accept("the closing quote is missing");
         }
-        return List.of(line);
+        if (arguments.stream().skip(1).anyMatch(this::abandonsData)) {
+            errors.accept(
+                    Flag.STORAGE_PATH
+                            + " follows another flag, and the default data directory contains data. To keep that data, delete the flag; to start empty, put it on its own line");
+        }
+        return arguments;
+    }
+
+    /** Versions up to 0.3.0 ignored a second flag on a line, and so stored their data in the default directory. */
+    private boolean abandonsData(String argument) {
+        String prefix = Flag.STORAGE_PATH + "=";
+        String variable = environment
+                .getOrDefault(Flag.STORAGE_PATH.environmentVariable(), "")
+                .strip();
+        try {
+            return argument.startsWith(prefix)
+                    && !DataLayout.belongsToANode(Path.of(argument.substring(prefix.length())))
+                    && DataLayout.belongsToANode(
+                            variable.isEmpty() ? DefaultStorage.of(environment, Optional.empty()) : Path.of(variable));
+        } catch (InvalidPathException e) {
+            return false;
+        }
     }
 
     private static boolean isInUse(String path) {

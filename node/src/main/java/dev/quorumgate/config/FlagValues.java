@@ -22,7 +22,7 @@ final class FlagValues {
      */
     FlagValues(List<String> commandLine, Map<String, String> environment, Problems<Flag> problems) {
         this.problems = problems;
-        readArguments(ArgumentFiles.expand(commandLine, problems));
+        readArguments(new ArgumentFiles(environment, problems).expand(commandLine));
         readEnvironment(environment);
     }
 

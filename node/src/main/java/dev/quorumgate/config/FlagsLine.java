@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** Splits a line of a flags file into arguments. Unlike in a shell, a value may contain spaces and backslashes without quotes. */
 final class FlagsLine {
     /** Also matches a misspelled flag, so that it is reported. Every real flag has a dot in its name. */
-    private static final String NEXT_ARGUMENT = "--[a-zA-Z][\\w-]*[.=]|\\p{Pd}[a-z]+\\.[\\w.-]+=|@/";
+    private static final String NEXT_ARGUMENT = "--[a-zA-Z][\\w-]*[.=]|\\p{Pd}[a-z]+\\.[\\w.-]+[=\\h]|@/";
 
     /** The path {@code /mnt/disk #2} has no comment. */
     private static final String COMMENT = "#(?!\\d)";
@@ -16,6 +16,8 @@ final class FlagsLine {
     private static final Pattern VALUE_END = Pattern.compile("\\h(?=" + NEXT_ARGUMENT + "|" + COMMENT + ")");
     private static final Pattern NAME = Pattern.compile("(--[\\w.-]++)(?:\\h*+=\\h*+|\\h++(?!--))");
     private static final Pattern QUOTED = Pattern.compile(NAME + "([\"'])(.*?)\\2(?![^\\h\\\\])");
+    private static final Pattern OPEN_QUOTE = Pattern.compile("--[\\w.-]+=(\"[^\"]*|'[^']*)");
+    private static final Pattern SUSPICIOUS = Pattern.compile("\\h(?:[#@]|\\p{Pd}{1,2}[a-zA-Z])");
 
     private FlagsLine() {}
 
@@ -41,7 +43,11 @@ final class FlagsLine {
 
     /** Whether a value seems to include a comment or another flag. */
     static boolean looksUnsplit(String value) {
-        return VALUE_END.matcher(value).find();
+        return SUSPICIOUS.matcher(value).find();
+    }
+
+    static boolean hasOpenQuote(String argument) {
+        return OPEN_QUOTE.matcher(argument).matches();
     }
 
     private static String unquoted(String text) {

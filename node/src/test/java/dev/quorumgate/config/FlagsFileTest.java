@@ -87,6 +87,36 @@ class FlagsFileTest {
                 .contains("--persistence.file", "another flag");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/x #2nd disk", "/x @more", "/x --web-enable"})
+    void warnsOfAnAmbiguousValue(String value) throws Exception {
+        assertThat(read("--storage.path=" + value).warnings())
+                .singleElement()
+                .asString()
+                .contains(value);
+    }
+
+    @Test
+    void rejectsAnOpenQuoteAndASingleDash() {
+        assertThatThrownBy(() -> read("--storage.path=\"/x"))
+                .hasMessageContaining("line 1: the closing quote is missing");
+        assertThatThrownBy(() -> read("--storage.path=/x -web.config.file web.yml"))
+                .hasMessageContaining("unexpected argument");
+    }
+
+    @Test
+    void aSecondFlagDoesNotLeaveDataBehind() throws Exception {
+        List<String> file = List.of(
+                "@" + Files.writeString(directory.resolve("flags"), "--persistence.file=/pg --storage.path=/new"));
+        Map<String, String> environment = Map.of("QUORUMGATE_STORAGE_PATH", directory.toString());
+        assertThat(NodeConfigReader.read(file, environment).storage()).isEqualTo(Path.of("/new"));
+
+        Files.createFile(directory.resolve("identity"));
+
+        assertThatThrownBy(() -> NodeConfigReader.read(file, environment))
+                .hasMessageContaining("line 1: --storage.path follows another flag");
+    }
+
     private NodeConfig read(String text) throws IOException, InvalidConfigException {
         return NodeConfigReader.read(List.of("@" + Files.writeString(directory.resolve("flags"), text)), Map.of());
     }
