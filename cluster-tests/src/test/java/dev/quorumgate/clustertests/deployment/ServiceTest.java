@@ -265,7 +265,7 @@ class ServiceTest {
                 () -> assertThat(machines.run(OPERATOR, doctor).output())
                         .contains("CN=gateway: expires in")
                         .containsPattern("host3: .*expires in"));
-        Waiting.until("the alert fires", fires::call);
+        Waiting.until("the alert fires", fires);
 
         cluster.runAll(OPERATOR, steps);
         Waiting.untilAsserted(
@@ -303,7 +303,7 @@ class ServiceTest {
         machines.require(
                 "host1",
                 "sudo systemctl kill --signal=HUP quorumgate && sudo install -d -o quorumgate /srv/own"
-                        + " && echo '--web.listen-address=:443 --storage.path=/srv/own # new' | sudo tee -a /etc/quorumgate/flags");
+                        + " && echo '--storage.path=/srv/own --web.listen-address=:443 # new' | sudo tee -a /etc/quorumgate/flags");
         assertThat(machines.require("host1", "! { " + change + "; }"))
                 .contains("PrivateUsers=no", "ReadWritePaths=")
                 .doesNotContain("warning", "passed");

@@ -200,7 +200,7 @@ class VerbsTest {
         expect(cli, 3, "there is no group", "group delete-series --job none --match m");
         expect(cli, 3, "there is no member 'n9'", "member remove n9");
         expect(cli, 3, "there is no member 'n9'", "member replace n9");
-        expect(cli, 3, "was not heard of|serve --cluster.node-id=n4", "member add n4=127.0.0.1:1:2 --wait 200ms");
+        expect(cli, 3, "serve --cluster.node-id=n4", "member add n4=127.0.0.1:1:2 --wait 200ms");
         expect(cli, 4, "127.0.0.1:1: ", "status --endpoints 127.0.0.1:1");
         NodeAddress address = shrinking.leader().address();
         expect(cli, 4, "it is the Raft port", "status --endpoints " + address.raft());

@@ -145,7 +145,7 @@ class TlsVerbsTest {
         Files.delete(folder.resolve("ca.key"));
         new TestAuthority(folder).sign(1, "unused");
 
-        assertThat(tls(ExitCode.REFUSED, "renew")).contains("another authority");
+        assertThat(tls(ExitCode.REFUSED, "renew")).contains("another CA");
         assertThat(tls(ExitCode.DONE, "node", "host1")).contains("renewed");
         ReloadingTls.open(files("host1")).close();
     }
