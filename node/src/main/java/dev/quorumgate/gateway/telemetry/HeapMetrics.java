@@ -21,7 +21,7 @@ final class HeapMetrics {
                 registry,
                 use,
                 "quorumgate_heap_share_bytes",
-                "Heap budget of the groups, of each table, and of each request type. The groups may also use whatever the others leave free. For trash, senders and keys, the value is what the flags and the member with the least memory allowed at the last change.",
+                "Heap budget of each part. The groups may also use what the other parts leave free. The budgets for trash, senders and keys depend on the flags and on the smallest member's heap.",
                 HeapUse.Holder::shareBytes);
         GaugeWithCallback.builder()
                 .name("quorumgate_pushes_waiting")
