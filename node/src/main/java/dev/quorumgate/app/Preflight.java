@@ -13,6 +13,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,25 @@ final class Preflight {
             preflight.checkPermissions();
             warnings.addAll(preflight.problems);
         }
+        if (IS_SERVICE) {
+            warnings.addAll(storageWarnings(config.storage()));
+        }
+        return warnings;
+    }
+
+    /** With these data directories, the service starts, but without its data. */
+    private static List<String> storageWarnings(Path storage) {
+        List<String> warnings = new ArrayList<>();
+        if (storage.startsWith("/tmp") || storage.startsWith("/var/tmp")) {
+            warnings.add("--storage.path: with PrivateTmp=yes, systemd deletes '" + storage
+                    + "' whenever the service stops");
+        }
+        String usual = System.getenv("STATE_DIRECTORY");
+        if (usual != null && DataLayout.belongsToANode(Path.of(usual)) && !DataLayout.belongsToANode(storage)) {
+            warnings.add(
+                    "--storage.path: the node would start empty; to keep its data, stop the service and move the contents of '"
+                            + usual + "' to '" + storage + "'");
+        }
         return warnings;
     }
 
@@ -95,7 +115,10 @@ final class Preflight {
 
     private void checkPermissions() {
         if (!isProvidedBySystemd(config.storage())) {
-            run(() -> DataFolder.requireWritable(config.storage()));
+            run(() -> {
+                DataFolder.requireWritable(config.storage());
+                DataFolder.requireWritable(DataLayout.raft(config.storage()));
+            });
         }
         if (!config.web().systemdSocket()) {
             config.web()

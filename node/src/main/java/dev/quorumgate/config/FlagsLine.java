@@ -8,14 +8,14 @@ import java.util.regex.Pattern;
 /** Splits a line of a flags file into arguments. Unlike in a shell, a value may contain spaces and backslashes without quotes. */
 final class FlagsLine {
     /** Also matches a misspelled flag, so that it is reported. Every real flag has a dot in its name. */
-    private static final String NEXT_ARGUMENT = "--[a-zA-Z][\\w-]*[.=]|\\p{Pd}[a-z]+\\.[\\w.-]+[=\\h]|@/";
+    private static final String NEXT_ARGUMENT = "[\"']?--[a-zA-Z][\\w-]*[.=]|\\p{Pd}[a-z]+\\.[\\w.-]+[=\\h]|@/";
 
     /** The path {@code /mnt/disk #2} has no comment. */
     private static final String COMMENT = "#(?!\\d)";
 
     private static final Pattern VALUE_END = Pattern.compile("\\h(?=" + NEXT_ARGUMENT + "|" + COMMENT + ")");
     private static final Pattern NAME = Pattern.compile("(--[\\w.-]++)(?:\\h*+=\\h*+|\\h++(?!--))");
-    private static final Pattern QUOTED = Pattern.compile(NAME + "([\"'])(.*?)\\2(?![^\\h\\\\])");
+    private static final Pattern QUOTED = Pattern.compile("(?:" + NAME + "|(?=.--))([\"'])(.*?)\\2(?![^\\h\\\\])");
     private static final Pattern OPEN_QUOTE = Pattern.compile("--[\\w.-]+=(\"[^\"]*|'[^']*)");
     private static final Pattern SUSPICIOUS = Pattern.compile("\\h(?:[#@]|\\p{Pd}{1,2}[a-zA-Z])");
 
@@ -30,7 +30,7 @@ final class FlagsLine {
             if (isFiller(line.charAt(at))) {
                 at++;
             } else if (quoted.region(at, line.length()).lookingAt()) {
-                arguments.add(quoted.group(1) + "=" + quoted.group(3));
+                arguments.add(quoted.group(1) == null ? quoted.group(3) : quoted.group(1) + "=" + quoted.group(3));
                 at = quoted.end();
             } else {
                 int end = valueEnd.find(at) ? valueEnd.start() : line.length();

@@ -25,6 +25,7 @@ class FlagsFileTest {
             --a.b --c.d 5s --e.f = 1                 | --a.b;--c.d=5s;--e.f=1
             --a.b= --c.d=   # none                   | --a.b=;--c.d=
             --a.b=/x #was --c.d=/y                   | --a.b=/x
+            '--a.b=/x y' --c.d=1 "--e.f" \\          | --a.b=/x y;--c.d=1;--e.f
             --a.b # on                               | --a.b
             --a.b=/x \\                              | --a.b=/x
             --a.b=/x\\ # why                         | --a.b=/x

@@ -305,8 +305,8 @@ class ServiceTest {
                 "sudo systemctl kill --signal=HUP quorumgate && sudo install -d -o quorumgate /srv/own"
                         + " && echo '--storage.path=/srv/own --web.listen-address=:443 # new' | sudo tee -a /etc/quorumgate/flags");
         assertThat(machines.require("host1", "! { " + change + "; }"))
-                .contains("PrivateUsers=no", "ReadWritePaths=")
-                .doesNotContain("warning", "passed");
+                .contains("PrivateUsers=no", "ReadWritePaths=", "would start empty")
+                .doesNotContain("warning: data", "warning: --web", "passed");
         assertThat(machines.require("host1", "systemctl show -P MainPID quorumgate"))
                 .isEqualTo(pid);
         assertThat(machines.plain("host1").isReady()).isTrue();
@@ -327,6 +327,19 @@ class ServiceTest {
         assertThat(machines.require("host1", change))
                 .as("while the node has the port")
                 .contains("in its sandbox", "the check passed");
+
+        machines.require(
+                "host1",
+                "sudo quorumgate backup save own.qgb && sudo systemctl stop quorumgate && sudo rm -r /srv/own && sudo quorumgate backup restore own.qgb && "
+                        + change);
+        machines.require(
+                "host1",
+                "sudo systemctl stop quorumgate && sudo chown -R root /srv/own/raft && ! { sudo quorumgate serve --check=config; }");
+        assertThat(
+                        machines.require(
+                                "host1",
+                                "sudo sed -i s,/srv/own,/var/tmp/own, /etc/quorumgate/flags && sudo quorumgate serve --check=config"))
+                .contains("PrivateTmp=yes");
     }
 
     /** Each of these mistakes would leave the node down after a restart. */

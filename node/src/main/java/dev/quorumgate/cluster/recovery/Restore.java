@@ -164,7 +164,7 @@ public final class Restore {
         if (!names.isEmpty()) {
             throw new RefusedForSafetyException(
                     "'" + target + "' is not empty, it has " + String.join(", ", names)
-                            + "; a backup can only be restored to an empty or a new directory. Use another --storage.path, or move its content away");
+                            + "; a backup can only be restored to an empty or a new directory. Use another --storage.path, or stop its node and move its content away");
         }
     }
 

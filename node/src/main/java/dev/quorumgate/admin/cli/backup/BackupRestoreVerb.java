@@ -68,6 +68,7 @@ public final class BackupRestoreVerb extends Verb {
             Restore restore = isWithoutRules ? complete.withoutRules() : complete;
             restore.requireFree();
             if (!isDryRun) {
+                target.createForService();
                 restore.run();
             }
             show(BackupReport.of(file, restore.facts())

@@ -4,7 +4,11 @@ import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.config.MemberListParser;
 import dev.quorumgate.config.ServiceMember;
 import dev.quorumgate.storage.folder.StartLine;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +61,22 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
         return owner().isPresent()
                 ? "sudo systemctl start quorumgate"
                 : withMembership.apply(new StartLine(securityFlags())).toString();
+    }
+
+    /** Restored files get the owner of their directory, and the unit corrects the owner only in its default directory. */
+    void createForService() throws IOException {
+        if (owner().isEmpty()
+                || !Files.getOwner(Files.createDirectories(storage)).getName().equals("root")) {
+            return;
+        }
+        try {
+            Files.setOwner(
+                    storage,
+                    storage.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("quorumgate"));
+        } catch (UserPrincipalNotFoundException | FileSystemException e) {
+            // The service has another user, or the command runs without sudo. "serve --check=config" reports a wrong
+            // owner.
+        }
     }
 
     boolean hasWebConfig() {

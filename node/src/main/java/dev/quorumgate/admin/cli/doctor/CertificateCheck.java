@@ -7,7 +7,7 @@ import java.time.Instant;
 /** Checks how long a certificate is still valid. */
 final class CertificateCheck {
     static final String SERVED_ADVICE =
-            "renew it, as with 'quorumgate tls renew --dir=gateway-tls', then install it and reload the load balancer; see docs/security.md#renew-certificates";
+            "renew and install it, and reload the load balancer if it serves this URL; see docs/security.md#renew-certificates";
 
     private static final String NODE_ADVICE =
             "renew it with 'quorumgate tls renew' or your own CA, and install it; nodes reload certificates without a restart";

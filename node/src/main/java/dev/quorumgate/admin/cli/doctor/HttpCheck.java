@@ -24,6 +24,7 @@ import javax.net.ssl.SSLSession;
 final class HttpCheck {
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
+    private static final int UNAVAILABLE = 503;
     private static final Pattern CERTIFICATE_WANTED =
             Pattern.compile("Received fatal alert: (bad_certificate|certificate_required)");
 
@@ -77,7 +78,9 @@ final class HttpCheck {
                         url,
                         "/-/ready returns " + answer.statusCode() + ": "
                                 + answer.body().strip(),
-                        "clients get 503 from it; a load balancer that checks /-/ready avoids it");
+                        answer.statusCode() == UNAVAILABLE
+                                ? "clients get 503 from it; a load balancer that checks /-/ready avoids it"
+                                : "check the URL: its scheme (http or https), its port, and any --web.route-prefix");
             }
         } catch (IOException e) {
             unanswered(url, e);
