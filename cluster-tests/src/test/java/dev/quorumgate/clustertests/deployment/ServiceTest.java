@@ -274,7 +274,7 @@ class ServiceTest {
                         .contains("CN=gateway: valid for 364")
                         .doesNotContain("expires in"));
         Waiting.until("the alert is resolved", () -> !fires.call());
-        machines.require(OPERATOR, "openssl x509 -checkend 30000000 -in tls/alice/tls.crt");
+        assertThat(machines.require(OPERATOR, "quorumgate tls list")).containsPattern("alice.*in 364d");
     }
 
     /** Each YAML block of the manual's section names its file in the first line. */
