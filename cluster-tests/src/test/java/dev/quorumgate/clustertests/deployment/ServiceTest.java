@@ -328,6 +328,8 @@ class ServiceTest {
                 .as("while the node has the port")
                 .contains("in its sandbox", "the check passed");
 
+        // Credentials exist only while the service runs.
+        machines.require("host1", "sudo sed -i /credentials/d /etc/quorumgate/flags");
         machines.require(
                 "host1",
                 "sudo quorumgate backup save own.qgb && sudo systemctl stop quorumgate && sudo rm -r /srv/own && sudo quorumgate backup restore own.qgb && "
