@@ -41,9 +41,9 @@ final class BackupReport {
     }
 
     /** A warning if the restored rules name users, because a backup does not contain the web configuration. */
-    static Optional<String> neededUsers(Restore restore) {
+    static Optional<String> neededUsers(Restore restore, List<String> startFlags) {
         List<String> users = UserReview.of(restore.rules()).named();
-        return users.isEmpty()
+        return users.isEmpty() || startFlags.stream().anyMatch(flag -> flag.startsWith("--web.config.file="))
                 ? Optional.empty()
                 : Optional.of("warning: the access rules name " + UserReview.quoted(users)
                         + ", and a backup contains no passwords; add the --web.config.file of the old nodes to the"

@@ -78,8 +78,7 @@ public final class BackupRestoreVerb extends Verb {
                     .fact("new_cluster_id", Cell.of(restore.clusterId().toString()))
                     .fact("start_command", Cell.of(target.startCommand(restore::startLine))));
             BackupReport.futureTimes(restore.facts()).ifPresent(this::say);
-            BackupReport.neededUsers(restore)
-                    .filter(warning -> !target.hasWebConfig())
+            BackupReport.neededUsers(restore, target.securityFlags())
                     .ifPresent(warning -> say(warning + ". For a rehearsal, restore with --without-rules"));
         } catch (RefusedForSafetyException e) {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));

@@ -134,9 +134,7 @@ public final class RecoverApplyVerb extends Verb {
             say("the listed commands were skipped. The same request can stop the new cluster,"
                     + " so stop the client that sent it before you start the nodes");
         }
-        if (start.flags().stream().noneMatch(flag -> flag.startsWith("--web.config.file="))) {
-            BackupReport.neededUsers(done.restore()).ifPresent(this::say);
-        }
+        BackupReport.neededUsers(done.restore(), start.flags()).ifPresent(this::say);
         return ExitCode.DONE;
     }
 

@@ -79,10 +79,6 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
         }
     }
 
-    boolean hasWebConfig() {
-        return securityFlags().stream().anyMatch(flag -> flag.startsWith("--web.config.file="));
-    }
-
     /** What the operator must change in the settings of the service before it can start with the restored data. */
     List<String> serviceChanges() {
         List<String> changes = new ArrayList<>();
@@ -103,7 +99,7 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
         return changes;
     }
 
-    private List<String> securityFlags() {
+    List<String> securityFlags() {
         return service.map(ServiceMember::securityFlags).orElse(List.of());
     }
 
