@@ -48,11 +48,11 @@ final class SourceRequests {
         if (status == OK) {
             return new UnstalledStream(answer.body(), maxWait);
         }
-        String told = address + path + " returns " + status + told(answer);
+        String message = address + path + " returns " + status + excerpt(answer);
         if (status == UNAUTHORIZED || status == FORBIDDEN) {
-            throw new CliException(ExitCode.AUTHENTICATION, told + "\nare --user and --password-file correct?");
+            throw new CliException(ExitCode.AUTHENTICATION, message + "\nare --user and --password-file correct?");
         }
-        throw new CliException(ExitCode.FAILED, told + "\nis " + address + " the URL of a Pushgateway?");
+        throw new CliException(ExitCode.FAILED, message + "\nis " + address + " the URL of a Pushgateway?");
     }
 
     /** Sends a request and accepts any status. */
@@ -80,7 +80,7 @@ final class SourceRequests {
     }
 
     /** The error text in the body of a response. */
-    static String told(HttpResponse<InputStream> answer) {
+    static String excerpt(HttpResponse<InputStream> answer) {
         String location =
                 answer.headers().firstValue("Location").map(to -> ", see " + to).orElse("");
         try (InputStream body = answer.body()) {

@@ -75,7 +75,7 @@ public final class UrlSource implements Source {
         if (answer.statusCode() != OK || !type.startsWith(PROTOBUF)) {
             losses.add(
                     Loss.SCRAPE,
-                    telemetryPath + " returns " + answer.statusCode() + ", " + type + SourceRequests.told(answer));
+                    telemetryPath + " returns " + answer.statusCode() + ", " + type + SourceRequests.excerpt(answer));
             return ScrapeIndex.empty();
         }
         try (InputStream body = new BufferedInputStream(new UnstalledStream(answer.body(), timeout))) {
