@@ -30,8 +30,8 @@ public final class RpcChannels implements Closeable {
     private final Map<String, Line> lines = new ConcurrentHashMap<>();
     private final Map<String, Line> writeLines = new ConcurrentHashMap<>();
 
-    /** A channel and the references to it. */
-    private record Line(ManagedChannel channel, Channel told) {}
+    /** A channel, and the view of it for callers, which logs TLS failures. */
+    private record Line(ManagedChannel channel, Channel intercepted) {}
 
     /** @param tls empty for none */
     public RpcChannels(Optional<RpcTls> tls) {
@@ -69,7 +69,7 @@ public final class RpcChannels implements Closeable {
             // gRPC would wait up to two minutes before it retries; the callers have their own intervals.
             line.channel.resetConnectBackoff();
         }
-        return line.told;
+        return line.intercepted;
     }
 
     private Line line(String address) {

@@ -79,8 +79,8 @@ public final class PushRequest {
     /** A text from a request may have megabytes, or halves of surrogate pairs, which cannot be written. */
     private static String shown(@Nullable String text) {
         String whole = String.valueOf(text);
-        String told = whole.length() <= SHOWN_MAX ? whole : whole.substring(0, SHOWN_MAX) + "…";
-        return new String(told.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        String excerpt = whole.length() <= SHOWN_MAX ? whole : whole.substring(0, SHOWN_MAX) + "…";
+        return new String(excerpt.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     private List<PushPart> pushes() throws InvalidParameterException {

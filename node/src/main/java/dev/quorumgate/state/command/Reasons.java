@@ -10,18 +10,18 @@ import java.util.function.Supplier;
  * first ones, and the number of the others.
  */
 public final class Reasons {
-    private static final int TOLD_MAX = 10;
+    private static final int LISTED_MAX = 10;
 
     /** Every node keeps each reply in memory for a while, and names and label values may be as long as a body. */
     private static final int LENGTH_MAX = 4000;
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> listed = new ArrayList<>();
     private long count;
 
     /** Adds a reason. Its text is created only if it is used. */
     public void add(Supplier<String> reason) {
-        if (count++ < TOLD_MAX) {
-            told.add(reason.get());
+        if (count++ < LISTED_MAX) {
+            listed.add(reason.get());
         }
     }
 
@@ -32,15 +32,15 @@ public final class Reasons {
     /** Returns a single reason as it is, and several as a list in the format of the Pushgateway. A long text is cut. */
     public String text() {
         if (count == 1) {
-            return Utf16.cut(told.get(0), LENGTH_MAX);
+            return Utf16.cut(listed.get(0), LENGTH_MAX);
         }
         StringBuilder text = new StringBuilder();
         text.append(count).append(" error(s) occurred:");
-        for (String reason : told) {
-            text.append("\n* ").append(Utf16.cut(reason, LENGTH_MAX / TOLD_MAX));
+        for (String reason : listed) {
+            text.append("\n* ").append(Utf16.cut(reason, LENGTH_MAX / LISTED_MAX));
         }
-        if (count > told.size()) {
-            text.append("\n* and ").append(count - told.size()).append(" more");
+        if (count > listed.size()) {
+            text.append("\n* and ").append(count - listed.size()).append(" more");
         }
         return text.toString();
     }

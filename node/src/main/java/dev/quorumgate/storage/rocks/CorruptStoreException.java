@@ -18,9 +18,9 @@ public final class CorruptStoreException extends IOException {
 
     /** Like {@link #of}, for records that should have been read from {@code name}. */
     static IOException ofReading(String name, RocksDBException failure) {
-        IOException told = of(name + " is damaged: " + failure.getMessage(), failure);
-        return told instanceof CorruptStoreException
-                ? told
+        IOException described = of(name + " is damaged: " + failure.getMessage(), failure);
+        return described instanceof CorruptStoreException
+                ? described
                 : new IOException(name + " cannot be read: " + failure.getMessage(), failure);
     }
 

@@ -37,21 +37,21 @@ final class GroupReader {
 
     /** The group from an element of the API's data; empty if it is not selected or cannot be imported. */
     Optional<PushgatewayGroup> read(Object element) throws SourceException {
-        if (!(element instanceof Map<?, ?> told)) {
+        if (!(element instanceof Map<?, ?> source)) {
             throw new SourceException("its query API has a group that is not a JSON object");
         }
         try {
-            Map<?, ?> labels = JsonTrees.map(told, LABELS);
-            return isFamily(labels) ? withoutLabels(told) : read(GroupingKey.of(ApiMetric.labels(labels)), told);
+            Map<?, ?> labels = JsonTrees.map(source, LABELS);
+            return isFamily(labels) ? withoutLabels(source) : read(GroupingKey.of(ApiMetric.labels(labels)), source);
         } catch (IllegalArgumentException e) {
             throw new SourceException("its query API has an invalid group: " + e.getMessage());
         }
     }
 
     /** Its series are accounted for, but the group that they belong to is unknown. */
-    private Optional<PushgatewayGroup> withoutLabels(Map<?, ?> told) throws SourceException {
-        losses.add(Loss.HIDDEN_LABELS, "families " + told.keySet());
-        for (Map.Entry<?, ?> each : told.entrySet()) {
+    private Optional<PushgatewayGroup> withoutLabels(Map<?, ?> source) throws SourceException {
+        losses.add(Loss.HIDDEN_LABELS, "families " + source.keySet());
+        for (Map.Entry<?, ?> each : source.entrySet()) {
             if (each.getValue() instanceof Map<?, ?> family && isFamily(family)) {
                 for (ApiMetric metric : metrics(family)) {
                     scrape.see(String.valueOf(each.getKey()), metric.labels());
@@ -61,11 +61,11 @@ final class GroupReader {
         return Optional.empty();
     }
 
-    private Optional<PushgatewayGroup> read(GroupingKey key, Map<?, ?> told) throws SourceException {
+    private Optional<PushgatewayGroup> read(GroupingKey key, Map<?, ?> source) throws SourceException {
         String group = Label.format(key.labels());
         boolean isChosen = selector.test(key);
         List<MetricFamily> families = new ArrayList<>();
-        for (Map.Entry<?, ?> each : told.entrySet()) {
+        for (Map.Entry<?, ?> each : source.entrySet()) {
             String name = String.valueOf(each.getKey());
             if (each.getValue() instanceof Map<?, ?> family
                     && isFamily(family)
@@ -80,20 +80,20 @@ final class GroupReader {
         return Optional.of(new PushgatewayGroup(
                         key,
                         families,
-                        nanos(told, TimeFamilies.PUSH_TIME.name()),
-                        nanos(told, TimeFamilies.FAILURE_TIME.name())))
+                        nanos(source, TimeFamilies.PUSH_TIME.name()),
+                        nanos(source, TimeFamilies.FAILURE_TIME.name())))
                 .filter(losses::admits);
     }
 
-    private Optional<MetricFamily> family(String name, Map<?, ?> told, String group, ImportWarnings counted)
+    private Optional<MetricFamily> family(String name, Map<?, ?> source, String group, ImportWarnings counted)
             throws SourceException {
-        MetricFamily.Builder family = MetricFamily.newBuilder().setName(name).setType(type(told));
-        if (told.get("help") instanceof String help) {
+        MetricFamily.Builder family = MetricFamily.newBuilder().setName(name).setType(type(source));
+        if (source.get("help") instanceof String help) {
             family.setHelp(help);
         }
         scrape.unit(name).ifPresent(family::setUnit);
         String place = name + " of " + group;
-        List<ApiMetric> metrics = metrics(told);
+        List<ApiMetric> metrics = metrics(source);
         for (ApiMetric metric : metrics) {
             if (!scrape.see(name, metric.labels()) && isScraped) {
                 counted.add(Loss.ONLY_TOLD, place);
@@ -107,11 +107,11 @@ final class GroupReader {
         return family.getMetricCount() == 0 ? Optional.empty() : Optional.of(family.build());
     }
 
-    private Optional<Metric> metric(String family, ApiMetric told, String place, ImportWarnings counted)
+    private Optional<Metric> metric(String family, ApiMetric source, String place, ImportWarnings counted)
             throws SourceException {
-        Optional<Metric> scraped = scrape.fuller(family, told.labels());
-        if (scraped.isEmpty() || !told.isSameStateAs(scraped.get())) {
-            return told.metric();
+        Optional<Metric> scraped = scrape.fuller(family, source.labels());
+        if (scraped.isEmpty() || !source.isSameStateAs(scraped.get())) {
+            return source.metric();
         }
         if (scraped.get().hasTimestampMs()) {
             counted.add(Loss.TIMESTAMPS, place);
@@ -141,16 +141,16 @@ final class GroupReader {
     }
 
     /** Grouping labels have texts as values, and families have objects. */
-    private static boolean isFamily(Map<?, ?> told) {
-        return told.containsKey("time_stamp")
-                && told.containsKey("type")
-                && told.containsKey("metrics")
-                && (told.get("metrics") instanceof List || "null".equals(told.get("metrics")));
+    private static boolean isFamily(Map<?, ?> source) {
+        return source.containsKey("time_stamp")
+                && source.containsKey("type")
+                && source.containsKey("metrics")
+                && (source.get("metrics") instanceof List || "null".equals(source.get("metrics")));
     }
 
     /** One of the gateway's own times, converted from seconds; 0 if it is missing. */
-    private static long nanos(Map<?, ?> told, String family) throws SourceException {
-        if (told.get(family) instanceof Map<?, ?> gauge
+    private static long nanos(Map<?, ?> source, String family) throws SourceException {
+        if (source.get(family) instanceof Map<?, ?> gauge
                 && gauge.get("metrics") instanceof List<?> metrics
                 && !metrics.isEmpty()
                 && metrics.get(0) instanceof Map<?, ?> metric) {

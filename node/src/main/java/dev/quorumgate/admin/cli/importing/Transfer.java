@@ -138,9 +138,9 @@ public final class Transfer implements AutoCloseable {
                 return cluster.apply(request);
             } catch (StatusRuntimeException e) {
                 Status.Code code = e.getStatus().getCode();
-                String told = String.valueOf(e.getStatus().getDescription());
-                if (OF_ONE_GROUP.contains(code) || told.contains(TOO_LARGE)) {
-                    return PushReply.newBuilder().setText(told).build();
+                String description = String.valueOf(e.getStatus().getDescription());
+                if (OF_ONE_GROUP.contains(code) || description.contains(TOO_LARGE)) {
+                    return PushReply.newBuilder().setText(description).build();
                 }
                 if (code != Status.Code.RESOURCE_EXHAUSTED || attempt == TRIES) {
                     throw e;
