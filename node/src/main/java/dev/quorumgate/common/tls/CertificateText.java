@@ -26,8 +26,7 @@ final class CertificateText {
         String name = name(chain[0]);
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {
-                X509Certificate expired = firstExpired(chain);
-                return "the certificate of " + name(expired) + " expired on " + time(expired.getNotAfter());
+                return expired(firstExpired(chain));
             }
             if (cause instanceof CertificateNotYetValidException) {
                 return "the certificate of " + name + " is not valid before " + time(chain[0].getNotBefore())
@@ -49,6 +48,10 @@ final class CertificateText {
                     + "serverAuth and clientAuth, like one from 'quorumgate tls node'";
         }
         return "the certificate of " + name + " is invalid: " + message;
+    }
+
+    static String expired(X509Certificate certificate) {
+        return "the certificate of " + name(certificate) + " expired on " + time(certificate.getNotAfter());
     }
 
     /** The subject of the certificate. */

@@ -162,7 +162,22 @@ public final class WebConfigFile implements Closeable {
                     .flatMap(Optional::stream)
                     .flatMap(source -> source.file().stream())
                     .toList());
-            return TlsMaterial.load(tls, problems);
+            Optional<TlsMaterial> loaded = TlsMaterial.load(tls, problems);
+            loaded.flatMap(material -> material.credentials().expiredMessage())
+                    .ifPresent(message -> reportExpired(tls.certificate().place(), message, problems));
+            return loaded;
         });
+    }
+
+    /** An expired certificate never replaces a valid one. Otherwise it is served, because clients that skip verification accept it. */
+    private void reportExpired(Place place, String message, Problems<Place> problems) {
+        boolean servesValid = state.tls()
+                .filter(current -> current.credentials().expiredMessage().isEmpty())
+                .isPresent();
+        if (servesValid) {
+            problems.add(place, message + "; renew it");
+        } else {
+            logger.warn("{}: {}, so clients that verify it cannot connect; renew it", place, message);
+        }
     }
 }

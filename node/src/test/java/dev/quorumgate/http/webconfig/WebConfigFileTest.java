@@ -3,11 +3,13 @@ package dev.quorumgate.http.webconfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.http.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,5 +48,50 @@ class WebConfigFileTest {
             Files.writeString(file, USERS);
             await().until(() -> config.problem().isEmpty());
         }
+    }
+
+    @Test
+    void anExpiredCertificateDoesNotReplaceAValidOne(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.server("ec"));
+        try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
+            config.follow();
+
+            Files.writeString(file, TestCertificates.server("expired") + USERS);
+
+            await().until(() -> config.state().config().passwords().containsKey("alice"));
+            assertThat(subject(config)).isEqualTo("CN=ec");
+            assertThat(config.problem().orElseThrow()).contains("web.yml", "CN=expired expired on");
+
+            Files.writeString(file, TestCertificates.server("rsa") + USERS);
+
+            await().until(() -> subject(config).equals("CN=rsa"));
+            assertThat(config.problem()).isEmpty();
+        }
+    }
+
+    @Test
+    void aNodeWithOnlyAnExpiredCertificateStartsAndReloads(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.server("expired"));
+        try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
+            config.follow();
+
+            Files.writeString(file, TestCertificates.server("expired") + "  min_version: TLS13\n");
+
+            await().untilAsserted(() -> assertThat(
+                            config.state().config().tls().orElseThrow().protocols())
+                    .containsExactly("TLSv1.3"));
+            assertThat(config.problem()).isEmpty();
+        }
+    }
+
+    private static String subject(WebConfigFile config) {
+        return config.state()
+                .tls()
+                .orElseThrow()
+                .credentials()
+                .chain()
+                .get(0)
+                .getSubjectX500Principal()
+                .getName();
     }
 }
