@@ -226,9 +226,14 @@ class DoctorTest {
             Files.writeString(config, guard.getValue());
             Waiting.untilAsserted(
                     "a warning that the node " + guard.getKey(),
-                    () -> assertThat(cli.run("doctor", "--http=" + url, "--http-ca-file=" + certificates.authority())
+                    () -> assertThat(cli.run(
+                                            "doctor",
+                                            "--all",
+                                            "--http=" + url,
+                                            "--http-ca-file=" + certificates.authority())
                                     .out())
-                            .containsPattern("http +warning .*" + guard.getKey()));
+                            .containsPattern("http +warning .*" + guard.getKey())
+                            .containsPattern("certificates +\\w+ +" + url + " +CN=web: "));
         }
         Files.writeString(certificates.key("web"), "damaged");
 

@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.tls.CertificateProbe;
 import dev.quorumgate.http.auth.MembershipHeaders;
 import java.io.IOException;
 import java.net.URI;
@@ -8,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -55,8 +57,11 @@ final class HttpCheck {
     void run(String url, Duration maxWait) throws InterruptedException {
         long begun = System.nanoTime();
         try {
-            HttpResponse<String> answer = send(URI.create(url.replaceAll("/+$", "") + "/-/ready"), maxWait);
-            checkCertificate(url, answer.sslSession());
+            HttpResponse<String> answer = send(trust, URI.create(url.replaceAll("/+$", "") + "/-/ready"), maxWait);
+            Optional<SSLSession> session = answer.sslSession();
+            if (session.isPresent() && session.get().getPeerCertificates()[0] instanceof X509Certificate served) {
+                checkCertificate(url, served);
+            }
             Set<String> foreign = foreignNodes(answer, begun + maxWait.toNanos() / 2);
             if (!foreign.isEmpty()) {
                 findings.error(
@@ -83,20 +88,28 @@ final class HttpCheck {
                                 : "check the URL: its scheme (http or https), its port, and any --web.route-prefix");
             }
         } catch (IOException e) {
-            unanswered(url, e);
+            unanswered(url, e, maxWait.dividedBy(2));
         } catch (IllegalArgumentException e) {
             findings.error("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
         }
     }
 
     /** No node knows the certificate of a load balancer, so no other check sees it. */
-    private void checkCertificate(String url, Optional<SSLSession> session) throws IOException {
-        if (session.isPresent() && session.get().getPeerCertificates()[0] instanceof X509Certificate served) {
-            new CertificateCheck(url, Instant.now(), findings)
-                    .served(
-                            served.getSubjectX500Principal().getName(),
-                            served.getNotBefore().toInstant(),
-                            served.getNotAfter().toInstant());
+    private void checkCertificate(String url, X509Certificate served) {
+        new CertificateCheck(url, Instant.now(), findings)
+                .served(
+                        served.getSubjectX500Principal().getName(),
+                        served.getNotBefore().toInstant(),
+                        served.getNotAfter().toInstant());
+    }
+
+    /** A failed handshake leaves no session, but a server sends its own certificate before it checks the client's. */
+    private void probeCertificate(String url, Duration maxWait) throws InterruptedException {
+        CertificateProbe probe = new CertificateProbe();
+        try {
+            send(probe.context(), URI.create(url), maxWait);
+        } catch (IOException | GeneralSecurityException expected) {
+            probe.certificate().ifPresent(served -> checkCertificate(url, served));
         }
     }
 
@@ -107,6 +120,7 @@ final class HttpCheck {
         for (int i = 1; i < REQUESTS && !clusterId.isEmpty() && deadlineNanos - System.nanoTime() > 0; i++) {
             try {
                 foreignNode(send(
+                                trust,
                                 first.request().uri(),
                                 Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()))))
                         .ifPresent(foreign::add);
@@ -126,20 +140,22 @@ final class HttpCheck {
     }
 
     /** Each request has its own connection, because some balancers choose a node only once for each. */
-    private HttpResponse<String> send(URI uri, Duration maxWait) throws IOException, InterruptedException {
+    private static HttpResponse<String> send(SSLContext tls, URI uri, Duration maxWait)
+            throws IOException, InterruptedException {
         return HttpClient.newBuilder()
-                .sslContext(trust)
+                .sslContext(tls)
                 .connectTimeout(maxWait)
                 .build()
                 .send(HttpRequest.newBuilder(uri).timeout(maxWait).build(), BodyHandlers.ofString());
     }
 
-    private void unanswered(String url, IOException failure) {
+    private void unanswered(String url, IOException failure, Duration probeWait) throws InterruptedException {
         if (CERTIFICATE_WANTED
                 .matcher(String.valueOf(Futures.root(failure).getMessage()))
                 .find()) {
             findings.warning(
                     "http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
+            probeCertificate(url, probeWait);
         } else if (Futures.root(failure) instanceof CertificateExpiredException expired) {
             findings.error(
                     "http",

@@ -1,0 +1,36 @@
+package dev.quorumgate.common.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/** Records the certificate of a server, and then aborts the handshake. It trusts no server, so no request is sent. Thread-safe. */
+public final class CertificateProbe extends TrustManagerAdapter {
+    private volatile Optional<X509Certificate> certificate = Optional.empty();
+
+    /** Returns a context for clients, with which every handshake fails. */
+    public SSLContext context() throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {this}, null);
+        return context;
+    }
+
+    /** The unverified certificate of the last server; empty if no handshake got that far. */
+    public Optional<X509Certificate> certificate() {
+        return certificate;
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+
+    @Override
+    void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
+        certificate = Optional.of(chain[0]);
+        throw new CertificateException("the probe only reads the certificate");
+    }
+}
