@@ -79,7 +79,14 @@ enter_sandbox() {
   "${run[@]}" test -e "$jar" 2>/dev/null && as_user=("${run[@]}")
 }
 
-# Takes the variables, the directory and the user of the service. That user can read fewer files than root. Sets $as_user.
+# Whether the unit or a drop-in has settings of the node beyond those that the package ships.
+unit_has_settings() {
+  systemctl cat quorumgate 2>/dev/null | grep -E '^\s*(ExecStart\s*=.|EnvironmentFile\s*=|Environment\s*=.*(QUORUMGATE|JAVA)_)' |
+    grep -vxE -e 'ExecStart=\S+/quorumgate serve( @/etc/quorumgate/flags)?' -e 'Environment=QUORUMGATE_STORAGE_PATH=/var/lib/quorumgate' \
+      -e 'EnvironmentFile=-(/etc/default/quorumgate|/run/quorumgate-takeover/environment)' >/dev/null
+}
+
+# Takes the variables, the directory and the user of the service. That user can read fewer files than root. Sets $as_user and $service_pid.
 act_as_service() {
   local each name options
   export STATE_DIRECTORY=$service_data QUORUMGATE_STORAGE_PATH=$service_data
@@ -108,5 +115,10 @@ act_as_service() {
     fi
   else
     say "checking the settings of the service"
+  fi
+  if unit_has_settings; then
+    say "warning: flags and variables in the unit or its drop-ins are not checked; see 'systemctl cat quorumgate', and move them to $service_flags or $service_variables"
+  else
+    service_pid=$(systemctl show --value -p MainPID quorumgate 2>/dev/null) || true
   fi
 }

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** {@code serve --check}: reports what would prevent a node from starting, without starting it. */
 final class Preflight {
@@ -41,6 +41,11 @@ final class Preflight {
     /** The launcher sets this property if the check has the user and the permissions of the systemd service. */
     private static final boolean IS_SERVICE = Boolean.getBoolean("quorumgate.asService");
 
+    /** The launcher sets this to the process ID of the running service, if the check sees all of its settings. */
+    private static final long SERVICE_PID = Long.getLong("quorumgate.servicePid", 0);
+
+    private record Listener(String flag, ListenAddress address) {}
+
     private final NodeConfig config;
     private final List<String> problems = new ArrayList<>();
 
@@ -52,6 +57,7 @@ final class Preflight {
     static List<String> problems(NodeConfig config, Scope scope) {
         Preflight preflight = new Preflight(config);
         preflight.checkFiles();
+        preflight.checkOverlaps();
         preflight.run(() -> HeapFlags.requireRoom(config.push()));
         if (scope != Scope.CONFIG) {
             // first, because a stopping process uses its addresses until it releases the folder
@@ -59,11 +65,12 @@ final class Preflight {
             preflight.checkAddresses();
         } else if (IS_SERVICE) {
             preflight.checkPermissions();
+            preflight.checkOtherProcesses();
         }
         if (scope == Scope.ALL) {
             preflight.run(() -> Takeover.due(config));
         }
-        return preflight.problems;
+        return preflight.problems.stream().distinct().toList();
     }
 
     /** Settings that do not fail the check, but are probably not meant. */
@@ -120,23 +127,59 @@ final class Preflight {
                 DataFolder.requireWritable(DataLayout.raft(config.storage()));
             });
         }
-        if (!config.web().systemdSocket()) {
-            config.web()
-                    .listenAddresses()
-                    .forEach(address -> run(() -> FreeAddress.requirePermitted("--web.listen-address", address)));
+        listeners().forEach(each -> run(() -> FreeAddress.requirePermitted(each.flag(), each.address())));
+    }
+
+    /** The other checks bind one address at a time, so they cannot find two flags with the same one. */
+    private void checkOverlaps() {
+        List<Listener> all = listeners();
+        for (int i = 0; i < all.size(); i++) {
+            Listener one = all.get(i);
+            all.stream()
+                    .skip(i + 1L)
+                    .filter(other -> one.address().overlaps(other.address()))
+                    .findFirst()
+                    .ifPresent(other -> problems.add(one.flag() + ": '" + one.address() + "' conflicts with "
+                            + other.flag() + "=" + other.address() + "; choose another port"));
         }
-        forEachGrpcAddress((flag, address) -> run(() -> FreeAddress.requirePermitted(flag, address)));
+    }
+
+    /** A stopped service is exempt: a restart cannot take it down, and the Pushgateway that it replaces may still have the port. */
+    private void checkOtherProcesses() {
+        if (SERVICE_PID != 0) {
+            ListeningSockets.read(Path.of("/proc/" + SERVICE_PID))
+                    .ifPresent(sockets -> listeners().stream()
+                            .filter(each -> sockets.mayBlock(each.address()))
+                            .forEach(this::requireFree));
+        }
     }
 
     private void checkAddresses() {
         run(() -> HttpServer.requireFree(config.web()));
-        forEachGrpcAddress((flag, address) -> run(() -> FreeAddress.require(flag, address)));
+        grpcListeners().forEach(this::requireFree);
     }
 
-    private void forEachGrpcAddress(BiConsumer<String, ListenAddress> action) {
-        action.accept("--cluster.listen-address", config.cluster().listenAddress());
-        action.accept("--admin.listen-address", config.cluster().adminListenAddress());
-        config.otlp().grpcAddress().ifPresent(address -> action.accept("--otlp.grpc-listen-address", address));
+    private void requireFree(Listener listener) {
+        run(() -> FreeAddress.require(listener.flag(), listener.address()));
+    }
+
+    private List<Listener> listeners() {
+        List<ListenAddress> web =
+                config.web().systemdSocket() ? List.of() : config.web().listenAddresses();
+        return Stream.concat(
+                        web.stream().map(address -> new Listener("--web.listen-address", address)),
+                        grpcListeners().stream())
+                .toList();
+    }
+
+    private List<Listener> grpcListeners() {
+        List<Listener> listeners = new ArrayList<>();
+        listeners.add(new Listener("--cluster.listen-address", config.cluster().listenAddress()));
+        listeners.add(new Listener("--admin.listen-address", config.cluster().adminListenAddress()));
+        config.otlp()
+                .grpcAddress()
+                .ifPresent(address -> listeners.add(new Listener("--otlp.grpc-listen-address", address)));
+        return listeners;
     }
 
     private void checkDataFolder(boolean withContent) throws IOException, InterruptedException {

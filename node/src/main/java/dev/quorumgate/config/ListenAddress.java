@@ -49,6 +49,13 @@ public record ListenAddress(String host, int port) {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0");
     }
 
+    /** Whether a socket on this address prevents one on the other. In Java, a wildcard covers both IPv4 and IPv6. */
+    public boolean overlaps(ListenAddress other) {
+        return port != 0
+                && port == other.port
+                && (isAnywhere() || other.isAnywhere() || resolved().equals(other.resolved()));
+    }
+
     /** The IP address that a socket is bound to, for the log. An unknown host stays as it is. */
     public ListenAddress resolved() {
         InetSocketAddress socket = toSocketAddress();

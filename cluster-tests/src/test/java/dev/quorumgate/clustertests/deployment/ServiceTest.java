@@ -344,6 +344,42 @@ class ServiceTest {
                 .contains("PrivateTmp=yes");
     }
 
+    @Tag("long")
+    @Test
+    void theCheckFindsAPortThatAnotherProcessUses(TestRun run) throws Exception {
+        Machines machines = Machines.create(run);
+        machines.upload(DebianPackage.ofThisBuild(), "host1");
+        machines.require(
+                "host1",
+                "sudo apt install prometheus-pushgateway && curl -sSf --retry 9 --retry-connrefused localhost:9091/-/ready"
+                        + " && sudo QUORUMGATE_START=no apt install ./quorumgate_*.deb");
+        String change = new Procedure(machines, SYSTEMD, "Change a setting").take();
+        String check = "sudo quorumgate serve --check=config";
+        assertThat(machines.require("host1", check))
+                .as("before a migration")
+                .contains("the check passed")
+                .doesNotContain("drop-ins");
+        machines.require("host1", "echo --web.listen-address=:9092 | sudo tee /etc/quorumgate/flags && " + change);
+        assertThat(machines.require("host1", check))
+                .as("while the node has its ports")
+                .contains("the check passed");
+
+        machines.require("host1", "sudo truncate -s 0 /etc/quorumgate/flags");
+
+        assertThat(machines.require("host1", "! { " + change + "; }"))
+                .contains("--web.listen-address: cannot listen on ':9091': Address already in use");
+        machines.require("host1", "curl -sSf localhost:9092/-/ready");
+
+        machines.require("host1", """
+                sudo install -D /dev/stdin -m 644 /etc/systemd/system/quorumgate.service.d/own.conf <<END
+                [Service]
+                Environment=QUORUMGATE_WEB_LISTEN_ADDRESS=:9093
+                END
+                sudo systemctl daemon-reload""");
+        assertThat(machines.require("host1", change + " && curl -sSf localhost:9093/-/ready"))
+                .contains("drop-ins are not checked");
+    }
+
     /** Each of these mistakes would leave the node down after a restart. */
     private static void refusesBrokenSettings(Machines machines) throws Exception {
         String change = new Procedure(machines, SYSTEMD, "Change a setting").take();

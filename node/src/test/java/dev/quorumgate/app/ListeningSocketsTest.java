@@ -1,0 +1,66 @@
+package dev.quorumgate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.config.ListenAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: the kernel's real socket tables are read correctly, and only the listeners of other users count. */
+@EnabledOnOs(OS.LINUX)
+class ListeningSocketsTest {
+    private static final Path SELF = Path.of("/proc/self");
+
+    @TempDir
+    private Path process;
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, 127.0.0.1, true",
+        "127.0.0.1, '', true",
+        "0.0.0.0, 127.0.0.2, true",
+        "127.0.0.1, 127.0.0.2, false"
+    })
+    void onlyAnotherUsersListenerBlocksAnAddress(String bound, String wanted, boolean blocks) throws IOException {
+        Files.writeString(process.resolve("status"), "Name:\tjava\nUid:\t54321\t54321\n");
+        Files.createSymbolicLink(process.resolve("net"), SELF.resolve("net"));
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(bound))) {
+            ListenAddress address = new ListenAddress(wanted, socket.getLocalPort());
+
+            assertThat(ListeningSockets.read(process).orElseThrow().mayBlock(address))
+                    .isEqualTo(blocks);
+            assertThat(ListeningSockets.read(SELF).orElseThrow().mayBlock(address))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void connectionsAndTheNodesCurrentAddressAreNoConflict() throws IOException {
+        Files.writeString(process.resolve("status"), "Uid:\t999\t999\n");
+        Files.writeString(Files.createDirectory(process.resolve("net")).resolve("tcp6"), """
+                   0: 00000000000000000000000000000000:2383 0:0000 0A 0:0 00:0 0     0  0 11
+                   1: 0000000000000000FFFF00000100007F:2383 0:0000 0A 0:0 00:0 0   999  0 12
+                   2: 0000000000000000FFFF00000100007F:2384 0:8000 06 0:0 00:0 0     0  0 0
+                """);
+
+        ListeningSockets sockets = ListeningSockets.read(process).orElseThrow();
+
+        assertThat(sockets.mayBlock(new ListenAddress("127.0.0.1", 9091))).isFalse();
+        assertThat(sockets.mayBlock(new ListenAddress("", 9091))).isTrue();
+        assertThat(sockets.mayBlock(new ListenAddress("", 9092))).isFalse();
+    }
+
+    @Test
+    void aNodeThatHasExitedHasNoSockets() {
+        assertThat(ListeningSockets.read(process)).isEmpty();
+    }
+}
