@@ -215,7 +215,7 @@ class DoctorTest {
         Cli cli = cluster.cli();
 
         Cli.Result trusting = cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.authority());
-        Cli.Result distrusting = cli.run("doctor", "--http=" + url);
+        Cli.Result distrusting = cli.run("doctor", "--all", "--http=" + url);
         String tls = Files.readString(config);
         Map<String, String> guards = Map.of(
                 "needs a password",
@@ -238,7 +238,10 @@ class DoctorTest {
         Files.writeString(certificates.key("web"), "damaged");
 
         assertThat(trusting.out()).containsPattern("http +ok +" + url);
-        assertThat(distrusting.out()).containsPattern("http +error +" + url).contains("--http-ca-file");
+        assertThat(distrusting.out())
+                .containsPattern("http +error +" + url)
+                .contains("--http-ca-file")
+                .containsPattern("certificates +\\w+ +" + url + " +CN=web: ");
         Waiting.until(
                 "there is an alarm", () -> cli.require("alarm", "list").out().contains("BAD_CONFIG"));
         assertThat(cli.run("doctor").out()).contains("BAD_CONFIG", "web.key");

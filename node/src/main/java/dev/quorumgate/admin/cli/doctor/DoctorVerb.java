@@ -50,7 +50,7 @@ public final class DoctorVerb extends OnlineVerb {
             paramLabel = "URL",
             split = ",",
             description =
-                    "Check that these nodes or load balancers are ready, and route only to this cluster: http://HOST:9091.")
+                    "Check that these nodes or load balancers are ready, have unexpired certificates, and route only to this cluster: http://HOST:9091.")
     private List<String> urls = List.of();
 
     @Option(

@@ -30,6 +30,9 @@ final class HttpCheck {
     private static final Pattern CERTIFICATE_WANTED =
             Pattern.compile("Received fatal alert: (bad_certificate|certificate_required)");
 
+    /** nginx completes the handshake, and returns 400 with this text. */
+    private static final String NGINX_CERTIFICATE_WANTED = "No required SSL certificate was sent";
+
     /** With five nodes behind a balancer that picks at random, so many requests miss one of them in one of 800 runs. */
     private static final int REQUESTS = 30;
 
@@ -71,6 +74,8 @@ final class HttpCheck {
                         "this cluster does not get the pushes to that node; stop the node, or take it out of the load balancer");
             } else if (answer.statusCode() == OK) {
                 findings.ok("http", url, "it is ready");
+            } else if (answer.body().contains(NGINX_CERTIFICATE_WANTED)) {
+                needsClientCertificate(url);
             } else if (answer.statusCode() == UNAUTHORIZED) {
                 findings.warning(
                         "http",
@@ -149,12 +154,15 @@ final class HttpCheck {
                 .send(HttpRequest.newBuilder(uri).timeout(maxWait).build(), BodyHandlers.ofString());
     }
 
+    private void needsClientCertificate(String url) {
+        findings.warning("http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
+    }
+
     private void unanswered(String url, IOException failure, Duration probeWait) throws InterruptedException {
         if (CERTIFICATE_WANTED
                 .matcher(String.valueOf(Futures.root(failure).getMessage()))
                 .find()) {
-            findings.warning(
-                    "http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
+            needsClientCertificate(url);
             probeCertificate(url, probeWait);
         } else if (Futures.root(failure) instanceof CertificateExpiredException expired) {
             findings.error(
@@ -167,7 +175,8 @@ final class HttpCheck {
                     "http",
                     url,
                     "no TLS connection: " + failure.getMessage(),
-                    "set --http-ca-file to the CA that signed its certificate; without TLS use http://");
+                    "set --http-ca-file to the CA that signed its certificate; without TLS use http://. If it requires a client certificate, check it with curl --cert");
+            probeCertificate(url, probeWait);
         } else if (!silent.takeUrl(url, URI.create(url).getHost())) {
             findings.error(
                     "http",

@@ -1,0 +1,38 @@
+package dev.quorumgate.admin.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.quorumgate.proto.admin.StatusReply;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HttpCheckTest {
+    @ParameterizedTest
+    @CsvSource({
+        "400 No required SSL certificate was sent, WARNING",
+        "400 The plain HTTP request was sent to HTTPS port, ERROR"
+    })
+    void nginxAskingForAClientCertificateIsOnlyAWarning(String title, Findings.Level level) throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(400, 0);
+            exchange.getResponseBody().write(("<title>" + title + "</title>").getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        server.start();
+        Findings findings = new Findings();
+        try {
+            new HttpCheck(SSLContext.getDefault(), "", new SilentMembers(StatusReply.getDefaultInstance()), findings)
+                    .run("http://127.0.0.1:" + server.getAddress().getPort(), Duration.ofSeconds(30));
+        } finally {
+            server.stop(0);
+        }
+
+        assertThat(findings.all()).extracting(Findings.Finding::level).containsExactly(level);
+    }
+}
