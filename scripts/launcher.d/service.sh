@@ -81,7 +81,8 @@ enter_sandbox() {
 
 # Whether the unit or a drop-in has settings of the node beyond those that the package ships.
 unit_has_settings() {
-  systemctl cat quorumgate 2>/dev/null | grep -E '^\s*(ExecStart\s*=.|EnvironmentFile\s*=|Environment\s*=.*(QUORUMGATE|JAVA)_)' |
+  systemctl cat quorumgate 2>/dev/null | sed -e '/^\s*[#;]/d' -e ':a; /\\$/{N; s/\\\n/ /; ba}' |
+    grep -E '^\s*(ExecStart\s*=|EnvironmentFile\s*=|Environment\s*=.*(QUORUMGATE|JAVA)_)' |
     grep -vxE -e 'ExecStart=\S+/quorumgate serve( @/etc/quorumgate/flags)?' -e 'Environment=QUORUMGATE_STORAGE_PATH=/var/lib/quorumgate' \
       -e 'EnvironmentFile=-(/etc/default/quorumgate|/run/quorumgate-takeover/environment)' >/dev/null
 }
@@ -117,7 +118,7 @@ act_as_service() {
     say "checking the settings of the service"
   fi
   if unit_has_settings; then
-    say "warning: flags and variables in the unit or its drop-ins are not checked; see 'systemctl cat quorumgate', and move them to $service_flags or $service_variables"
+    say "warning: flags and variables in the unit or its drop-ins are not checked, nor are ports in use; see 'systemctl cat quorumgate', and move the settings to $service_flags or $service_variables"
   else
     service_pid=$(systemctl show --value -p MainPID quorumgate 2>/dev/null) || true
   fi

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.config.ListenAddress;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -33,8 +34,9 @@ class ListeningSocketsTest {
     void onlyAnotherUsersListenerBlocksAnAddress(String bound, String wanted, boolean blocks) throws IOException {
         Files.writeString(process.resolve("status"), "Name:\tjava\nUid:\t54321\t54321\n");
         Files.createSymbolicLink(process.resolve("net"), SELF.resolve("net"));
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(bound))) {
-            ListenAddress address = new ListenAddress(wanted, socket.getLocalPort());
+        try (ServerSocketChannel channel =
+                ServerSocketChannel.open(StandardProtocolFamily.INET).bind(new InetSocketAddress(bound, 0))) {
+            ListenAddress address = new ListenAddress(wanted, channel.socket().getLocalPort());
 
             assertThat(ListeningSockets.read(process).orElseThrow().mayBlock(address))
                     .isEqualTo(blocks);

@@ -371,9 +371,10 @@ class ServiceTest {
         machines.require("host1", "curl -sSf localhost:9092/-/ready");
 
         machines.require("host1", """
-                sudo install -D /dev/stdin -m 644 /etc/systemd/system/quorumgate.service.d/own.conf <<END
+                sudo install -D /dev/stdin -m 644 /etc/systemd/system/quorumgate.service.d/own.conf <<'END'
                 [Service]
-                Environment=QUORUMGATE_WEB_LISTEN_ADDRESS=:9093
+                Environment=TZ=UTC \\
+                  QUORUMGATE_WEB_LISTEN_ADDRESS=:9093
                 END
                 sudo systemctl daemon-reload""");
         assertThat(machines.require("host1", change + " && curl -sSf localhost:9093/-/ready"))
