@@ -176,7 +176,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.member }} has invalid configuration files.
-          description: The node cannot load its changed certificates or web configuration. It keeps using the last valid files, but its next start will fail.
+          description: The node cannot load its changed certificates or web configuration. It keeps using the last valid files. Fix the new ones before you restart it.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateBadConfig.md'
       - alert: QuorumgateCertificateEnds
         expr: quorumgate_certificate_expiry_timestamp_seconds - time() < 14 * 86400

@@ -44,17 +44,24 @@ final class Preflight {
     /** The launcher sets this to the process ID of the running service, if the check sees all of its settings. */
     private static final long SERVICE_PID = Long.getLong("quorumgate.servicePid", 0);
 
+    /**
+     * The findings, one line each.
+     *
+     * @param warnings settings that do not fail the check, but are probably not meant
+     */
+    record Result(List<String> problems, List<String> warnings) {}
+
     private record Listener(String flag, ListenAddress address) {}
 
     private final NodeConfig config;
     private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private Preflight(NodeConfig config) {
         this.config = config;
     }
 
-    /** One line for each problem. */
-    static List<String> problems(NodeConfig config, Scope scope) {
+    static Result check(NodeConfig config, Scope scope) {
         Preflight preflight = new Preflight(config);
         preflight.checkFiles();
         preflight.checkOverlaps();
@@ -70,12 +77,12 @@ final class Preflight {
         if (scope == Scope.ALL) {
             preflight.run(() -> Takeover.due(config));
         }
-        return preflight.problems.stream().distinct().toList();
+        preflight.addWarnings(scope);
+        return new Result(preflight.problems.stream().distinct().toList(), preflight.warnings);
     }
 
-    /** Settings that do not fail the check, but are probably not meant. */
-    static List<String> warnings(NodeConfig config, Scope scope) {
-        List<String> warnings = new ArrayList<>(HeapFlags.withOtherWarnings(config));
+    private void addWarnings(Scope scope) {
+        warnings.addAll(HeapFlags.withOtherWarnings(config));
         config.backups()
                 .map(NodeConfig.Backups::folder)
                 .filter(folder -> !Files.isDirectory(folder) || !Files.isWritable(folder))
@@ -90,7 +97,6 @@ final class Preflight {
         if (IS_SERVICE) {
             warnings.addAll(storageWarnings(config.storage()));
         }
-        return warnings;
     }
 
     /** With these data directories, the service starts, but without its data. */
@@ -116,7 +122,11 @@ final class Preflight {
     }
 
     private void checkFiles() {
-        run(() -> WebConfigFile.open(config.web().configFile()).close());
+        run(() -> {
+            try (WebConfigFile web = WebConfigFile.open(config.web().configFile())) {
+                web.expiryWarning().ifPresent(warnings::add);
+            }
+        });
         run(() -> NodeTls.open(config.cluster()).ifPresent(NodeTls::close));
     }
 

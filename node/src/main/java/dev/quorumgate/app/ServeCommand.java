@@ -44,8 +44,8 @@ final class ServeCommand {
     static void run(List<String> arguments) {
         if (arguments.stream().anyMatch(HELP::contains)) {
             System.out.print("usage: quorumgate serve [--check[=config|addresses]] [flags]\n\n"
-                    + "--check reports everything that would prevent a start, without starting a node. --check=config checks only the flags,\n"
-                    + "their files and the permissions, so it works while the node runs. --check=addresses also checks that the ports are free.\n"
+                    + "--check reports everything that would prevent a start, without starting a node. --check=config checks the flags,\n"
+                    + "their files, permissions and port conflicts, and works while the node runs. --check=addresses requires all ports to be free.\n"
                     + "Without other flags, an installed package checks the settings of the systemd service.\n\n"
                     + flagsText());
             return;
@@ -67,10 +67,10 @@ final class ServeCommand {
                 arguments.stream().map(CHECKS::get).filter(Objects::nonNull).findFirst();
         if (check.isPresent()) {
             Logging.configure(config.log());
-            List<String> problems = Preflight.problems(config, check.get());
+            Preflight.Result result = Preflight.check(config, check.get());
+            List<String> problems = result.problems();
             Logging.end();
-            Preflight.warnings(config, check.get())
-                    .forEach(warning -> System.err.println("quorumgate serve: warning: " + warning));
+            result.warnings().forEach(warning -> System.err.println("quorumgate serve: warning: " + warning));
             problems.forEach(problem -> System.err.println("quorumgate serve: " + problem));
             if (problems.isEmpty()) {
                 System.err.println("quorumgate serve: the check passed");

@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.NodeConfigReader;
+import dev.quorumgate.http.TestCertificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the check rejects listen addresses that a node cannot bind together, and no others. */
+/** Goal: the check rejects settings that prevent a start, and no others. */
 class PreflightTest {
     @ParameterizedTest
     @CsvSource({
@@ -20,7 +26,7 @@ class PreflightTest {
         "--web.listen-address=0.0.0.0:9091 --web.listen-address=[::]:9091, --web.listen-address"
     })
     void namesBothFlagsOfAConflict(String flags, String other) throws InvalidConfigException {
-        assertThat(problems(flags))
+        assertThat(check(flags).problems())
                 .singleElement()
                 .asString()
                 .startsWith("--web.listen-address: ")
@@ -36,10 +42,20 @@ class PreflightTest {
                 "--web.systemd-socket --otlp.grpc-listen-address=:9091"
             })
     void acceptsAddressesThatCanBeBoundTogether(String flags) throws InvalidConfigException {
-        assertThat(problems(flags)).isEmpty();
+        assertThat(check(flags).problems()).isEmpty();
     }
 
-    private static List<String> problems(String flags) throws InvalidConfigException {
-        return Preflight.problems(NodeConfigReader.read(List.of(flags.split(" ")), Map.of()), Preflight.Scope.CONFIG);
+    @Test
+    void warnsOfAnExpiredWebCertificate(@TempDir Path directory) throws IOException, InvalidConfigException {
+        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.server("expired"));
+
+        Preflight.Result result = check("--web.config.file=" + file);
+
+        assertThat(result.problems()).isEmpty();
+        assertThat(result.warnings()).anyMatch(line -> line.contains("CN=expired expired on"));
+    }
+
+    private static Preflight.Result check(String flags) throws InvalidConfigException {
+        return Preflight.check(NodeConfigReader.read(List.of(flags.split(" ")), Map.of()), Preflight.Scope.CONFIG);
     }
 }

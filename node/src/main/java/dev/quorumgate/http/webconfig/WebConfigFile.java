@@ -2,6 +2,7 @@ package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.tls.Credentials;
 import dev.quorumgate.common.tls.FileWatcher;
 import dev.quorumgate.common.tls.SmallFile;
 import dev.quorumgate.common.yaml.Place;
@@ -72,6 +73,14 @@ public final class WebConfigFile implements Closeable {
         return problem;
     }
 
+    /** A warning if the certificate in use has expired. */
+    public Optional<String> expiryWarning() {
+        return state.tls()
+                .flatMap(tls -> tls.credentials().expiredMessage())
+                .map(message ->
+                        "--web.config.file: " + message + ", so clients that verify it cannot connect; renew it");
+    }
+
     /** Calls {@code listener} with each new state. */
     public void onChange(Consumer<State> listener) {
         listeners.add(listener);
@@ -80,6 +89,7 @@ public final class WebConfigFile implements Closeable {
     /** Watches for changes until it is closed. */
     public void follow() {
         if (file.isPresent()) {
+            expiryWarning().ifPresent(logger::warn);
             thread.every(FileWatcher.PERIOD_MILLIS, watcher::check);
         }
     }
@@ -115,13 +125,13 @@ public final class WebConfigFile implements Closeable {
         }
         boolean isRepaired = problem.isPresent() && problems.isEmpty();
         problem = problem(problems);
-        boolean keepsTls = !problems.isEmpty() || config.tls().isEmpty();
-        State next = keepsTls
+        State next = material.isEmpty()
                 ? new State(withTls(config, before.config().tls()), before.tls())
                 : new State(config, material);
         if (!next.equals(before) || isRepaired) {
             config.warnings().forEach(logger::warn);
             state = next;
+            expiryWarning().ifPresent(logger::warn);
             listeners.forEach(listener -> listener.accept(next));
             logger.atInfo().addKeyValue("file", changed).log("web configuration reloaded");
         }
@@ -162,22 +172,27 @@ public final class WebConfigFile implements Closeable {
                     .flatMap(Optional::stream)
                     .flatMap(source -> source.file().stream())
                     .toList());
-            Optional<TlsMaterial> loaded = TlsMaterial.load(tls, problems);
-            loaded.flatMap(material -> material.credentials().expiredMessage())
-                    .ifPresent(message -> reportExpired(tls.certificate().place(), message, problems));
-            return loaded;
+            return TlsMaterial.load(tls, problems)
+                    .map(loaded -> keepValidCertificate(loaded, tls.certificate(), problems));
         });
     }
 
-    /** An expired certificate never replaces a valid one. Otherwise it is served, because clients that skip verification accept it. */
-    private void reportExpired(Place place, String message, Problems<Place> problems) {
-        boolean servesValid = state.tls()
-                .filter(current -> current.credentials().expiredMessage().isEmpty())
-                .isPresent();
-        if (servesValid) {
-            problems.add(place, message + "; renew it");
-        } else {
-            logger.warn("{}: {}, so clients that verify it cannot connect; renew it", place, message);
+    /**
+     * An expired certificate never replaces a valid one, but new client CAs still apply, because they may revoke access. Without a valid
+     * certificate, the expired one is served: clients that skip verification accept it.
+     */
+    private TlsMaterial keepValidCertificate(TlsMaterial loaded, PemSource source, Problems<Place> problems) {
+        Optional<String> expired = loaded.credentials().expiredMessage();
+        Optional<Credentials> valid = state.tls()
+                .map(TlsMaterial::credentials)
+                .filter(current -> current.expiredMessage().isEmpty());
+        if (expired.isEmpty() || valid.isEmpty()) {
+            return loaded;
         }
+        problems.add(
+                source.place(),
+                expired.get() + "; replace "
+                        + source.file().map(path -> "'" + path + "'").orElse("it"));
+        return new TlsMaterial(valid.get(), loaded.clientAuthorities());
     }
 }

@@ -56,11 +56,19 @@ class WebConfigFileTest {
         try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
             config.follow();
 
-            Files.writeString(file, TestCertificates.server("expired") + USERS);
+            Files.writeString(
+                    file,
+                    TestCertificates.server("expired")
+                            + "  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: "
+                            + TestCertificates.certificate("another") + "\n" + USERS);
 
             await().until(() -> config.state().config().passwords().containsKey("alice"));
             assertThat(subject(config)).isEqualTo("CN=ec");
-            assertThat(config.problem().orElseThrow()).contains("web.yml", "CN=expired expired on");
+            assertThat(config.problem().orElseThrow()).contains("expired.pem", "CN=expired expired on");
+            assertThat(config.state().config().verifiesClients()).isTrue();
+            assertThat(config.state().tls().orElseThrow().clientAuthorities())
+                    .extracting(ca -> ca.getSubjectX500Principal().getName())
+                    .containsExactly("CN=another");
 
             Files.writeString(file, TestCertificates.server("rsa") + USERS);
 
