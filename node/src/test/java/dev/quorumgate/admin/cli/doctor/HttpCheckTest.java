@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.quorumgate.proto.admin.StatusReply;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,7 +19,7 @@ class HttpCheckTest {
         "400 The plain HTTP request was sent to HTTPS port, ERROR"
     })
     void nginxAskingForAClientCertificateIsOnlyAWarning(String title, Findings.Level level) throws Exception {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.sendResponseHeaders(400, 0);
             exchange.getResponseBody().write(("<title>" + title + "</title>").getBytes(StandardCharsets.UTF_8));
