@@ -91,6 +91,15 @@ class RulesEditingTest {
 
     @Tag("long")
     @Test
+    void editWithYesAsksNothingAfterAnError() throws Exception {
+        Cli.Result result = cli.with("EDITOR", "sed -i s/7/eight/").runInTerminal("quorumgate rules edit --yes", "n\n");
+
+        assertThat(result.exitCode()).as("%s", result).isEqualTo(2);
+        assertThat(result.out()).contains("saved in").doesNotContain("Edit again?");
+    }
+
+    @Tag("long")
+    @Test
     void editDetectsAConcurrentChange() throws Exception {
         // Exported functions do not survive sh, so the editor starts the second command from a file.
         Cli.Result result = cli.with("OTHER", ORIGINAL + "# by a colleague\n")

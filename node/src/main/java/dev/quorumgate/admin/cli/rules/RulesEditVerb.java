@@ -31,7 +31,7 @@ public final class RulesEditVerb extends RulesChangeVerb {
     @Override
     protected ExitCode run() throws Exception {
         GetRulesReply original = currentRules();
-        Optional<Prompt> prompt = Prompt.ifInteractive(err(), false);
+        Optional<Prompt> prompt = isSure ? Optional.empty() : Prompt.ifInteractive(err(), false);
         try (Draft draft = new Draft(original.getText(), this::say)) {
             ExitCode code;
             do {
@@ -40,7 +40,7 @@ public final class RulesEditVerb extends RulesChangeVerb {
                     say("nothing was changed, because the file was not modified");
                     return ExitCode.DONE;
                 }
-                code = submit(draft, OptionalLong.of(original.getVersion()), isSure ? Optional.empty() : prompt);
+                code = submit(draft, OptionalLong.of(original.getVersion()), prompt);
             } while (code != ExitCode.DONE
                     && prompt.isPresent()
                     && prompt.get().confirm("Edit again?", code == ExitCode.USAGE));

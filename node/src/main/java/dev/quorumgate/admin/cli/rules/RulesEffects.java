@@ -1,0 +1,62 @@
+package dev.quorumgate.admin.cli.rules;
+
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+
+/** The tables that show what a rules document matches and changes. */
+final class RulesEffects {
+    private RulesEffects() {}
+
+    /** @param limit the number of groups to list for each effect */
+    static Report addTo(Report report, ApplyRulesReply reply, int limit) {
+        Report.Section rules = report.section("rules")
+                .number("rule")
+                .column("match")
+                .number("groups")
+                .number("max_groups")
+                .number("series")
+                .number("max_series");
+        for (int i = 0; i < reply.getRulesCount(); i++) {
+            ApplyRulesReply.Match rule = reply.getRules(i);
+            rules.row(
+                    Cell.of(i + 1),
+                    Cell.of(rule.getSelector()),
+                    Cell.of(rule.getGroups()),
+                    Cell.count(rule.hasMaxGroups() ? rule.getMaxGroups() : -1),
+                    Cell.of(rule.getSeries()),
+                    Cell.count(rule.hasMaxSeries() ? rule.getMaxSeries() : -1));
+        }
+        Report.Section schedules = report.section("schedules").number("rule").column("next_run");
+        for (int i = 0; i < reply.getRulesCount(); i++) {
+            for (String time : reply.getRules(i).getNextRunsList()) {
+                schedules.row(Cell.of(i + 1), Cell.of(time));
+            }
+        }
+        Report.Section effects =
+                report.section("effects").column("effect").number("groups").column("meaning");
+        Report.Section groups = report.section("groups").column("effect").column("group");
+        for (ApplyRulesReply.Effect effect : reply.getEffectsList()) {
+            if (effect.getGroups() > 0) {
+                effects.row(Cell.of(effect.getKind()), Cell.of(effect.getGroups()), Cell.of(meaning(effect.getKind())));
+            }
+            effect.getFirstGroupsList().stream()
+                    .limit(Math.max(0, limit))
+                    .forEach(group -> groups.row(Cell.of(effect.getKind()), Cell.of(group)));
+        }
+        return report;
+    }
+
+    private static String meaning(String effect) {
+        return switch (effect) {
+            case "expires" -> "the metrics are removed immediately; the trash keeps as many as fit";
+            case "loses_push_time" -> "push_time_seconds is removed immediately, which ends alerts on it";
+            case "denied" -> "no user may push to the group";
+            case "at_limit" -> "the group stays, but its rule rejects more groups or series";
+            case "starts_adding" -> "pushes are added to the stored values";
+            case "stops_adding" -> "the next push replaces the totals";
+            case "loses_series" -> "some series expire immediately";
+            default -> "";
+        };
+    }
+}
