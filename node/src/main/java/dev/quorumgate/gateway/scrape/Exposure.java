@@ -61,16 +61,15 @@ final class Exposure {
         } else {
             checkNames(Optional.empty(), isOpenMetrics);
         }
-        needsText = isOpenMetrics && ((format.hasTextAlternative() && isBetterAsText()) || !isAllowedInOpenMetrics());
+        needsText = isOpenMetrics
+                && (!areNamesAllowedInOpenMetrics
+                        || (format.hasTextAlternative() && isBetterAsText())
+                        || anyMatch(family -> !family.isAllowedInOpenMetrics()));
     }
 
     /** Returns whether the response falls back from OpenMetrics to the text format. */
     boolean needsText() {
         return needsText;
-    }
-
-    private boolean isAllowedInOpenMetrics() {
-        return areNamesAllowedInOpenMetrics && !anyMatch(family -> !family.isAllowedInOpenMetrics());
     }
 
     /** Only text keeps the type of every counter, and only OpenMetrics has exemplars, which take precedence. */

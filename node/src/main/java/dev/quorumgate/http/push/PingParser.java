@@ -111,9 +111,7 @@ final class PingParser {
 
     /** Only a plain failure overrules a suffix. */
     private void readSuffix(String suffix, Map<String, List<String>> all) {
-        // GitLab's "timedout" is no general keyword, because labels and parameters with that value must keep working.
-        String word = suffix.strip();
-        result = PingResult.ofSuffix(word.equals("timedout") ? "timeout" : word)
+        result = PingResult.ofLastSegment(suffix.strip())
                 .orElseThrow(() -> malformed(
                         "the path ends in " + quoted(suffix) + ", which is neither start, fail, log nor an exit code"));
         parameters.putAll(all);

@@ -27,6 +27,11 @@ record PingResult(Command.Signal signal, int exitCode) {
 
     private static final int KILLED = 128;
 
+    /** Reads a path segment that cannot be a label. Only there does GitLab's "timedout" report a failure. */
+    static Optional<PingResult> ofLastSegment(String text) {
+        return ofSuffix(text.equals("timedout") ? "timeout" : text);
+    }
+
     /** Reads the end of a path. A pipeline appends its status, so each word for a failure needs its counterpart. */
     static Optional<PingResult> ofSuffix(String text) {
         return ofToolSuffix(text)
