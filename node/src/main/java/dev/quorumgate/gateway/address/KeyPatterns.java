@@ -11,7 +11,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes pods, builds, dates and teams in a grouping key. The patterns may change in any release, so the state machine must not use them. */
+/**
+ * Recognizes pods, builds, dates and teams in a grouping key, for automatic grouping. The patterns are frozen: each
+ * change fixes some jobs and breaks others, and {@code run_labels} is exact. They differ between past releases, so the
+ * state machine must not use them.
+ */
 public final class KeyPatterns {
     private static final String RANDOM = "[b-df-hj-np-tv-z0-9]";
 
@@ -33,9 +37,9 @@ public final class KeyPatterns {
     private static final Pattern DATE = Pattern.compile(
             "(?:(.+-)(?!\\d{8}$)|\\w+__)?20[2-9]\\d([-_]?)(0\\d|1[0-2])\\2[0-3]\\d([T_ ]\\d\\d[\\d:.+Z_-]*)?");
 
-    /** Matches name=value. Values such as weekly or arm64 are chosen names. */
+    /** Matches name=value. Values such as weekly or arm64 are chosen names, and so is a plain job_id. */
     private static final Pattern BUILD = Pattern.compile(
-            "(run|build|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|(ci_)?job_?(id|number))="
+            "(run|build|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|ci_job_?(id|number))="
                     + "(?!(?!run|build)[a-z]{2,}\\d{1,2}$|x86)\\D*\\d.*|pipeline=\\d+");
 
     private static final Pattern PREVIEW = Pattern.compile("(pr|mr|review|preview)[-_/\\d]");

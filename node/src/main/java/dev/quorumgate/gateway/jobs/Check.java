@@ -59,7 +59,16 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
 
     /** Returns whether it has several groups with generated names. */
     boolean hasContainers() {
-        return groups.size() > 1 && policy.runLabels().isEmpty();
+        return groups.size() > 1 && policy.isAutomatic();
+    }
+
+    boolean hasSeveralSuccessfulGroups() {
+        int successful = 0;
+        for (int i = 0; i < groups.size() && successful < 2; i++) {
+            GroupRuns each = groups.get(i);
+            successful += each.facts().isCalm() && each.group().lastRunNanos() != 0 ? 1 : 0;
+        }
+        return successful > 1;
     }
 
     Map<GroupingKey, Long> firstRuns() {

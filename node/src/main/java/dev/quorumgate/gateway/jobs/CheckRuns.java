@@ -181,8 +181,15 @@ final class CheckRuns {
                         .toNanos();
     }
 
-    /** Returns whether it has run at most once. That run may have several pushes, and retries. */
+    /**
+     * Returns whether automatic grouping lets newer checks supersede it, because it has run at most once. That run may
+     * have several pushes, and retries.
+     */
     boolean isOneOff() {
+        // The stages of a run may each send a ping, and it may outlast a learned interval.
+        if (!policy().isAutomatic() || check.hasSeveralSuccessfulGroups()) {
+            return false;
+        }
         long first = reports.isEmpty()
                 ? firstRunNanos
                 : Math.min(firstRunNanos, reports.get(0).timeNanos());
@@ -190,16 +197,12 @@ final class CheckRuns {
                 ? lastRunNanos
                 : Math.max(lastRunNanos, reports.get(reports.size() - 1).timeNanos());
         long span = Math.max(0, last - first);
-        // The stages of a run may each send a ping, and it may outlast a learned interval.
-        long successful = check.groups().stream()
-                .filter(each -> each.facts().isCalm() && each.group().lastRunNanos() != 0)
-                .count();
-        return !policy().eachGroup() && successful <= 1 && (span == 0 || span < runNanos());
+        return span == 0 || span < runNanos();
     }
 
     private long runNanos() {
         boolean isBuild = policy().isLearned()
-                && !KeyPatterns.runNumber(check.latest().key()).isEmpty();
+                && !policy().runNumber(check.latest().key()).isEmpty();
         return Math.max(gapNanos(), isBuild ? DEFAULT_GAP.toNanos() : 0);
     }
 

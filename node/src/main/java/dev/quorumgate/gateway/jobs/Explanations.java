@@ -27,7 +27,7 @@ record Explanations(Verdict verdict) {
     String of(CheckRuns check) {
         Optional<Expectation> expectation = verdict.expectationOf(check);
         return switch (verdict.stateOf(check)) {
-            case FAILING -> of(verdict.failureOf(check).orElseThrow());
+            case FAILING -> of(verdict.failureOf(check).orElseThrow(), check.policy());
             case OVERDUE ->
                 "A run was missed according to "
                         + scheduleOf(expectation.orElseThrow().latest()) + ". The check is overdue until "
@@ -39,15 +39,17 @@ record Explanations(Verdict verdict) {
                         ? "No schedule is set. The check stays new until you set a schedule or an interval is learned, which takes at least five runs."
                         : "The check has never run. It stays new until its first run is reported or becomes overdue.";
             case OK -> {
+                if (verdict.isSuperseded(check)) {
+                    yield (check.isOneOff() ? "The check's" : "A host's") + " only run failed, but two new "
+                            + successors(check.policy()) + " have succeeded since.";
+                }
                 if (Failures.last(check).isPresent()) {
-                    yield check.policy().failAfter() > 1
-                            ? "The last run failed, but the check only becomes failing after "
-                                    + check.policy().failAfter() + " consecutive failures."
-                            : "The check's only run failed, but two new groups have succeeded since.";
+                    yield "The last run failed, but the check only becomes failing after "
+                            + check.policy().failAfter() + " consecutive failures.";
                 }
                 if (isSilent(check)) {
                     yield "The check missed a run, but a run of any matching group satisfies " + scheduleOf(check)
-                            + ". To monitor each host separately, add each_group: true to that rule. For labels that hold pods, builds or dates, add run_labels.";
+                            + ". To monitor each check separately, add run_labels to that rule: the labels that change from run to run, or [] if none does.";
                 }
                 yield check.policy().isLearned() || check.policy().schedule().isPresent()
                         ? "No run is overdue according to " + scheduleOf(check)
@@ -57,7 +59,7 @@ record Explanations(Verdict verdict) {
         };
     }
 
-    private static String of(Failures.Failure failure) {
+    private static String of(Failures.Failure failure, JobPolicy policy) {
         String sentence = switch (failure.source()) {
             case PING ->
                 failure.fault().cause() == Fault.Cause.UNFINISHED
@@ -72,7 +74,12 @@ record Explanations(Verdict verdict) {
                 "The last_success timestamp is missing or too old. The check is failing until a push updates the timestamp";
             case REFUSAL -> "The last push was rejected. The check is failing until a push is accepted";
         };
-        return sentence + (failure.isOneOff() ? ", or until two new groups succeed in later runs." : ".");
+        return sentence
+                + (failure.isOneOff() ? ", or until two new " + successors(policy) + " succeed in later runs." : ".");
+    }
+
+    private static String successors(JobPolicy policy) {
+        return policy.isAutomatic() ? "groups" : "hosts";
     }
 
     private static String scheduleOf(CheckRuns check) {
@@ -93,7 +100,7 @@ record Explanations(Verdict verdict) {
 
     List<Job.Advice> adviceFor(CheckRuns check) {
         List<Job.Advice> advice = new ArrayList<>();
-        if (check.policy().runLabels().isEmpty() && verdict.stateOf(check).rank() < Job.State.OK.rank()) {
+        if (check.policy().isAutomatic() && verdict.stateOf(check).rank() < Job.State.OK.rank()) {
             runLabelsFor(check).ifPresent(advice::add);
         }
         verdict.expectationOf(check)

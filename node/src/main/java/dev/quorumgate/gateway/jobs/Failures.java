@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class Failures {
 
     private final Map<CheckRuns.Family, List<CheckRuns>> families;
     private final Map<List<?>, Neighbours> neighbours = new HashMap<>();
+    private final Set<CheckRuns> superseded = new HashSet<>();
 
     /** A failure that counts, and whether new groups can end it. */
     record Failure(Fault fault, Report.Source source, boolean isOneOff) {}
@@ -39,10 +41,12 @@ final class Failures {
     /** The first report of a group or a host. */
     private record Arrival(GroupingKey key, long timeNanos) {
         /** The hosts of a new fleet are new too, but they arrive together. */
-        boolean isOfALaterRunThan(Arrival other, long gapNanos) {
+        boolean isOfALaterRunThan(Arrival other, CheckRuns check) {
             return timeNanos > other.timeNanos
-                    && (timeNanos - other.timeNanos >= gapNanos
-                            || !KeyPatterns.runNumber(key).equals(KeyPatterns.runNumber(other.key)));
+                    && (timeNanos - other.timeNanos >= check.gapNanos()
+                            || !check.policy()
+                                    .runNumber(key)
+                                    .equals(check.policy().runNumber(other.key)));
         }
     }
 
@@ -79,16 +83,25 @@ final class Failures {
         return Optional.ofNullable(latest);
     }
 
+    /** Returns whether {@link #of} has dismissed a failure of this check, because newer one-offs have succeeded. */
+    boolean isSuperseded(CheckRuns check) {
+        return superseded.contains(check);
+    }
+
     private boolean counts(CheckRuns check, List<Report> runs, boolean isOneOff) {
         Report last = runs.get(runs.size() - 1);
         int inARow = failuresInARow(runs);
-        List<CheckRuns> family = families.getOrDefault(check.family(), List.of());
+        // With run_labels, only the host of an OTLP process can be a one-off, and only within its own check.
+        boolean isAutomatic = check.policy().isAutomatic();
+        List<CheckRuns> family = isAutomatic ? families.getOrDefault(check.family(), List.of()) : List.of(check);
         if (isOneOff && (family.size() > 1 || last.source() == Report.Source.PROCESS)) {
             Neighbours others = neighbours.computeIfAbsent(
-                    List.of(check.family(), last.source()), any -> neighbours(family, last.source()));
+                    List.of(isAutomatic ? check.family() : check, last.source()),
+                    any -> neighbours(family, last.source(), check.policy()));
             if (others.secondNewest
-                    .filter(good -> good.isOfALaterRunThan(new Arrival(last.key(), last.timeNanos()), check.gapNanos()))
+                    .filter(good -> good.isOfALaterRunThan(new Arrival(last.key(), last.timeNanos()), check))
                     .isPresent()) {
+                superseded.add(check);
                 return false;
             }
             inARow = Math.max(inARow, others.failuresInARow);
@@ -96,7 +109,7 @@ final class Failures {
         return !last.source().hasRuns() || inARow >= check.policy().failAfter();
     }
 
-    private static Neighbours neighbours(List<CheckRuns> checks, Report.Source source) {
+    private static Neighbours neighbours(List<CheckRuns> checks, Report.Source source, JobPolicy policy) {
         List<Arrival> good = new ArrayList<>();
         List<Report> ofOneOffs = new ArrayList<>();
         for (CheckRuns check : checks) {
@@ -109,7 +122,7 @@ final class Failures {
         }
         good.sort(Comparator.comparingLong(each -> -each.timeNanos));
         ofOneOffs.sort(Report.OLDEST_FIRST);
-        return new Neighbours(good.stream().skip(1).findFirst(), failuresInARow(Report.runs(ofOneOffs)));
+        return new Neighbours(good.stream().skip(1).findFirst(), failuresInARow(Report.runs(ofOneOffs, policy)));
     }
 
     private static List<Arrival> goodArrivals(CheckRuns check, List<Report> reports) {
@@ -131,7 +144,7 @@ final class Failures {
         for (List<Report> runs : check.policy().failAfter() == 1 ? failedSeries(check) : List.<List<Report>>of()) {
             List<Boolean> latestFirst = new ArrayList<>();
             for (int i = runs.size() - 1; i >= 0 && latestFirst.size() < RECENT_RUNS; i--) {
-                if (i == runs.size() - 1 || !isRetry(runs.get(i + 1), runs.get(i))) {
+                if (i == runs.size() - 1 || !isRetry(runs.get(i + 1), runs.get(i), check.policy())) {
                     latestFirst.add(runs.get(i).isFailure());
                 }
             }
@@ -148,10 +161,10 @@ final class Failures {
         return Optional.empty();
     }
 
-    private static boolean isRetry(Report later, Report earlier) {
+    private static boolean isRetry(Report later, Report earlier, JobPolicy policy) {
         String number =
-                earlier.isFailure() && !later.key().equals(earlier.key()) ? KeyPatterns.runNumber(earlier.key()) : "";
-        return !number.isEmpty() && number.equals(KeyPatterns.runNumber(later.key()));
+                earlier.isFailure() && !later.key().equals(earlier.key()) ? policy.runNumber(earlier.key()) : "";
+        return !number.isEmpty() && number.equals(policy.runNumber(later.key()));
     }
 
     /** Returns the runs of each source that has had a failure. Processes of several hosts share a group, so each host has its own list. */
@@ -173,7 +186,8 @@ final class Failures {
                     .max()
                     .orElse(0);
             reports.removeIf(each -> each.host().isEmpty() && each.timeNanos() < lastWithHost);
-            split(reports, each -> hostOf(each, check)).forEach(own -> series.add(Report.runs(sideBySide(own, check))));
+            split(reports, each -> hostOf(each, check))
+                    .forEach(own -> series.add(Report.runs(sideBySide(own, check), check.policy())));
         }
         return series;
     }

@@ -127,7 +127,7 @@ final class GroupSample {
         long gapNanos = policy.isLearned()
                 ? CheckRuns.DEFAULT_GAP.toNanos()
                 : policy.interval().toNanos() / 2;
-        if (!policy.eachGroup() && !GroupRuns.mayHaveRepeated(group, gapNanos)) {
+        if (policy.isAutomatic() && !GroupRuns.mayHaveRepeated(group, gapNanos)) {
             List<Label> scope = KeyPatterns.scope(group.key());
             if (scope.isEmpty() || !isKnownToBeUnique(scope.hashCode())) {
                 return new Kind(facts.withoutAddress(), scope, /* isOneOff= */ true);

@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.gateway.schedule.Schedule;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Timing;
 import java.time.Duration;
@@ -75,9 +77,21 @@ record JobPolicy(
                 : eachGroup ? Optional.of(List.of()) : ofPings.runLabels();
     }
 
+    /** Returns whether automatic grouping applies. Otherwise no result may depend on what a label value looks like. */
+    boolean isAutomatic() {
+        return ofRules.runLabels().isEmpty()
+                && !eachGroup
+                && ofPings.runLabels().isEmpty();
+    }
+
+    /** Returns the {@link KeyPatterns#runNumber} of a group; an empty text without automatic grouping. */
+    String runNumber(GroupingKey key) {
+        return isAutomatic() ? KeyPatterns.runNumber(key) : "";
+    }
+
     /** Returns whether any matching group meets the schedule of the rule. */
     boolean isShared() {
-        return plan.rule.isPresent() && runLabels().isEmpty();
+        return plan.rule.isPresent() && isAutomatic();
     }
 
     /** Returns whether a check is still expected after it has deleted its own groups. */

@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ record Report(
     }
 
     /** Joins the reports of one source that overlap, and returns one for each run: a failed one, if it has any. Both lists begin with the oldest. */
-    static List<Report> runs(List<Report> reports) {
+    static List<Report> runs(List<Report> reports, JobPolicy policy) {
         List<Report> runs = new ArrayList<>();
         long firstEnd = 0;
         for (Report report : reports) {
@@ -61,7 +60,8 @@ record Report(
             boolean wouldHide = last != null && last.isFailure() && !report.isFailure();
             if (last == null
                     || report.repeats(last)
-                    || report.beginNanos() > (wouldHide ? last.timeNanos + report.startsBeside(last) : firstEnd)) {
+                    || report.beginNanos()
+                            > (wouldHide ? last.timeNanos + report.startsBeside(last, policy) : firstEnd)) {
                 runs.add(report);
                 firstEnd = report.timeNanos;
             } else if (!wouldHide) {
@@ -72,9 +72,15 @@ record Report(
     }
 
     /** Returns how long after a pod that never ended this one may start, and still be a part of its run. */
-    private long startsBeside(Report earlier) {
-        String number = earlier.isUnfinished() && !key.equals(earlier.key) ? KeyPatterns.runNumber(key) : "";
-        return !number.isEmpty() && number.equals(KeyPatterns.runNumber(earlier.key)) ? BACKOFF_NANOS : 0;
+    private long startsBeside(Report earlier, JobPolicy policy) {
+        if (!earlier.isUnfinished() || key.equals(earlier.key)) {
+            return 0;
+        }
+        String number = policy.runNumber(key);
+        boolean mayBeParallel = policy.isAutomatic()
+                ? !number.isEmpty() && number.equals(policy.runNumber(earlier.key))
+                : startNanos != 0;
+        return mayBeParallel ? BACKOFF_NANOS : 0;
     }
 
     private boolean isUnfinished() {

@@ -178,11 +178,11 @@ final class RunStrip {
                 .filter(report -> report.isFailure() || report.source().hasRuns())
                 .collect(Collectors.groupingBy(Report::source));
         NavigableMap<Long, List<Report>> pings =
-                place(check, Report.runs(bySource.getOrDefault(Report.Source.PING, List.of())));
+                place(check, Report.runs(bySource.getOrDefault(Report.Source.PING, List.of()), check.policy()));
         place(
                 check,
                 Stream.of(
-                                Report.runs(bySource.getOrDefault(Report.Source.PROCESS, List.of())),
+                                Report.runs(bySource.getOrDefault(Report.Source.PROCESS, List.of()), check.policy()),
                                 bySource.getOrDefault(Report.Source.CONDITION, List.of()),
                                 bySource.getOrDefault(Report.Source.REFUSAL, List.of()))
                         .flatMap(List::stream)

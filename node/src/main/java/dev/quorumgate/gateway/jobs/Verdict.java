@@ -16,6 +16,7 @@ final class Verdict {
     private final Instant now;
     private final List<CheckRuns> checks = new ArrayList<>();
     private final Map<CheckRuns, Failures.Failure> failures = new LinkedHashMap<>();
+    private final Failures judge;
     private final List<Expectation> expectations;
     private final Map<CheckRuns, Expectation> byCheck = new HashMap<>();
 
@@ -24,7 +25,7 @@ final class Verdict {
         this.now = now;
         facts.checks().forEach(check -> checks.add(new CheckRuns(check, facts, now)));
         followLatestBuilds();
-        Failures judge = new Failures(checks);
+        this.judge = new Failures(checks);
         checks.forEach(check -> judge.of(check).ifPresent(failure -> failures.put(check, failure)));
         this.expectations = Expectation.of(checks, facts, now, /* isWholeJob= */ true);
         expectations.forEach(
@@ -120,6 +121,11 @@ final class Verdict {
 
     Optional<Failures.Failure> failureOf(CheckRuns check) {
         return Optional.ofNullable(failures.get(check));
+    }
+
+    /** Returns whether the check would be failing if newer one-offs had not succeeded. */
+    boolean isSuperseded(CheckRuns check) {
+        return judge.isSuperseded(check) && !failures.containsKey(check);
     }
 
     Optional<Job.Flaky> flakinessOf(CheckRuns check) {

@@ -84,15 +84,20 @@ public final class SharedSchedules {
         List<String> generated = Stream.concat(generatedLabels(one), generatedLabels(other))
                 .distinct()
                 .toList();
-        String setting = generated.isEmpty()
-                ? "add each_group: true"
-                : KeyPatterns.without(one, generated).equals(KeyPatterns.without(other, generated))
-                        ? "give each a rule of its own"
-                        : "add run_labels: " + generated;
+        String setting = KeyPatterns.without(one, generated).equals(KeyPatterns.without(other, generated))
+                ? "give each a rule of its own"
+                : "add run_labels: " + generated;
+        List<String> varying = Stream.concat(one.labels().stream(), other.labels().stream())
+                .filter(label -> generated.contains(label.name())
+                        || !one.labels().contains(label)
+                        || !other.labels().contains(label))
+                .map(Label::name)
+                .distinct()
+                .toList();
         return "several checks share the schedule of rule " + rule + ", such as "
                 + Label.format(KeyPatterns.address(one).labels()) + " and "
                 + Label.format(KeyPatterns.address(other).labels())
                 + ", so a run of any of them satisfies the schedule; to alert on each, " + setting
-                + "; if one run is enough, add each_group: false";
+                + "; if they do the same work, add run_labels: " + varying;
     }
 }

@@ -69,6 +69,11 @@ class CheckPatternsTest {
             dates in a pool          | instance/worker-1/ds/2026031NIGHT ._._._.___; instance/worker-2/ds/2026031NIGHT _._._._... | ok | 0 | ...
             a branch is deleted      | branch/fix/build/NIGHT ____.X____; branch/main/build/NIGHT ..........        | ok      | 0 | ...
             preview environments     | env/pr-NIGHT/build/NIGHT ......X...                                          | ok      | 0 | ...
+            a fixed job id fails     | job_id/pg15-dump .........X; job_id/s3-sync ..........                       | failing | 1 | ...X
+            a fixed job id is silent | job_id/101 ......____; job_id/102 ..........                                 | overdue | 1 | .____
+            a GitLab job has healed  | ci_job_id/NIGHT ........X.                                                   | ok      | 0 | .X.
+            ports are no builds      | db/5432 _________X run_labels=; db/5433 _________. run_labels=; db/5434 _________. run_labels= | failing | 1 | X
+            an incomplete list       | attempt/rNIGHT _______... run_labels=                                        | overdue | 2 | __
             a rerun by hand          | instance/db-1 .........X; instance/laptop _________.                         | failing | 1 | X
             the same, mended         | instance/db-1 .........X; instance/laptop _________. run_labels=instance     | ok      | 0 | X.
             a pool of agents         | agent/a ._._._.___; agent/b _._._._...                                       | overdue | 1 | ___
@@ -157,7 +162,7 @@ class CheckPatternsTest {
         scene.server.log.clear();
         scene.at(lastNight.minus(Duration.ofDays(NIGHTS)))
                 .rules(
-                        "rules: [{match: '{}', failed_when: 'ok == 0', resource_labels: [instance, env, db, ns, pod, node, attempt, agent, build, team, ds, branch]"
+                        "rules: [{match: '{}', failed_when: 'ok == 0', resource_labels: [instance, env, db, ns, pod, node, attempt, agent, build, team, ds, branch, job_id, ci_job_id]"
                                 + (expires ? ", expire_after: 1s, keep_push_time: 0s" : "") + "}]");
         StringBuilder all = new StringBuilder();
         for (int night = 0; night < NIGHTS; night++) {

@@ -114,7 +114,7 @@ class ChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"instance/x, instance/y, each_group: true", "env/x/build/N, env/y/build/N, run_labels: [build]"})
+    @CsvSource({"instance/x, instance/y, run_labels: []", "env/x/build/N, env/y/build/N, run_labels: [build]"})
     void applyingASharedScheduleNamesTheSetting(String one, String other, String setting, @TempDir Path directory)
             throws IOException {
         for (String hours : List.of("3", "2")) {

@@ -102,7 +102,9 @@ class ShortcutsTest {
         }
 
         assertThat(job("a").checkCount()).isEqualTo(all);
-        assertThat(job("a").silent().count()).as("the host that ran twice").isOne();
+        assertThat(job("a").silent().count())
+                .as("the hosts that ran once and twice")
+                .isEqualTo(2);
     }
 
     @Test

@@ -1,0 +1,156 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.rules.JobSettingsParser;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.proto.client.Gauge;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/**
+ * Plays a seeded history of one nightly job, whose senders join, fail, retry, hang and stop. The label values are chosen
+ * separately, so that the same history can be played under other names.
+ */
+final class RandomHistory {
+    static final String JOB = "etl";
+
+    /** Ways to turn a number into a label value. Automatic grouping recognizes all but the first. */
+    static final List<IntFunction<String>> SPELLINGS = List.of(
+            number -> "name" + number + "z",
+            number -> Integer.toString(5432 + number),
+            number -> LocalDate.of(2026, 1, 1).plusDays(number).toString(),
+            number -> "etl-" + (29_000_000 + number / 10 * 1440) + "-x" + (2000 + number),
+            number -> "etl-7d9c6b5f48-x" + (2000 + number),
+            number -> "3f9a0c17" + (1000 + number),
+            number -> "pr-" + number,
+            number -> "worker-" + number);
+
+    private static final List<String> SENDER_LABELS = List.of("instance", "env", "team", "port");
+    private static final List<String> RUN_LABELS = List.of("pod", "run_id", "attempt", "ci_job_id");
+
+    private final TestReplica replica = new TestReplica();
+    private final Random random;
+    private final IntFunction<String> senderSpelling;
+    private final IntFunction<String> runSpelling;
+    private final String senderLabel;
+    private final String runLabel;
+    private final boolean hasRunLabel;
+    private final boolean pings;
+    private final Map<String, List<String>> parameters = new TreeMap<>();
+
+    RandomHistory(
+            int seed, IntFunction<String> senderSpelling, IntFunction<String> runSpelling, boolean setsRunLabels) {
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L); // similar seeds begin with similar numbers
+        this.senderSpelling = senderSpelling;
+        this.runSpelling = runSpelling;
+        this.senderLabel = oneOf(SENDER_LABELS);
+        this.runLabel = oneOf(RUN_LABELS);
+        this.hasRunLabel = random.nextInt(4) > 0;
+        this.pings = random.nextBoolean();
+        List<String> rule = new ArrayList<>(List.of("match: '{}'", "failed_when: 'ok == 0'"));
+        rule.add(oneOf(List.of("fail_after: 1", "fail_after: 1", "fail_after: 2")));
+        oneOf(List.of(Optional.<String>empty(), Optional.of("expected_every: 1d")))
+                .ifPresent(rule::add);
+        if (random.nextBoolean()) {
+            parameters.put("expected_every", List.of("1d"));
+        }
+        String names = oneOf(List.of("", runLabel, runLabel, senderLabel + "," + runLabel));
+        if (setsRunLabels && pings && random.nextBoolean()) {
+            parameters.put("run_labels", List.of(names));
+        } else if (setsRunLabels) {
+            rule.add("run_labels: [" + names + "]");
+        }
+        replica.run(TestRules.set("rules: [{" + String.join(", ", rule) + "}]"));
+    }
+
+    /** Passes a judge to the observer on the day after each night. */
+    void play(int nights, Consumer<JobJudge> observer) {
+        int senders = 1 + random.nextInt(4);
+        int[] joins = random.ints(senders, -nights, nights / 2).toArray();
+        int[] stops = random.ints(senders, 1, 3 * nights).toArray();
+        int troubleEvery = oneOf(List.of(5, 15, 1000));
+        for (int night = 0; night < nights; night++) {
+            for (int sender = 0; sender < senders; sender++) {
+                if (night >= joins[sender] && night <= Math.max(joins[sender], stops[sender])) {
+                    run(sender, 10 * night + 2 * sender, random.nextInt(troubleEvery));
+                }
+            }
+            Instant morning = Instant.ofEpochSecond(0, TestReplica.START_NANOS).plus(Duration.ofDays(night));
+            observer.accept(new JobJudge(replica.view(), Permissions.ALL, morning.plus(Duration.ofHours(14))));
+            replica.pass(Duration.ofDays(1));
+        }
+    }
+
+    private void run(int sender, int run, int trouble) {
+        GroupingKey key = key(sender, run);
+        ping(key, Command.Signal.START);
+        switch (trouble) {
+            case 0 -> end(key, /* succeeds= */ false);
+            case 1 -> {
+                end(key, /* succeeds= */ false);
+                end(key(sender, run + 1), /* succeeds= */ true);
+            }
+            case 2 -> {} // it hangs
+            default -> end(key, /* succeeds= */ true);
+        }
+    }
+
+    private GroupingKey key(int sender, int run) {
+        return hasRunLabel
+                ? TestPushes.key(JOB, senderLabel, senderSpelling.apply(sender), runLabel, runSpelling.apply(run))
+                : TestPushes.key(JOB, senderLabel, senderSpelling.apply(sender));
+    }
+
+    private void end(GroupingKey key, boolean succeeds) {
+        ping(key, succeeds ? Command.Signal.EXIT : Command.Signal.FAIL);
+        if (!pings) {
+            byte[] value = Metric.newBuilder()
+                    .setGauge(Gauge.newBuilder().setValue(succeeds ? 1 : 0))
+                    .build()
+                    .toByteArray();
+            replica.run(TestPushes.put(
+                    key,
+                    TestPushes.family(
+                            "ok", MetricType.GAUGE, new PushedMetric(List.of(), value, Optional.empty(), true))));
+        }
+    }
+
+    private void ping(GroupingKey key, Command.Signal signal) {
+        replica.pass(Duration.ofSeconds(2));
+        if (pings) {
+            replica.run(new Command.Ping(
+                    key,
+                    signal,
+                    0,
+                    0,
+                    "",
+                    "",
+                    JobSettingsParser.parse(parameters),
+                    "",
+                    true,
+                    StoreLimits.UNLIMITED,
+                    "test"));
+        }
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
