@@ -6,7 +6,6 @@ import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.command.Hint;
@@ -14,6 +13,7 @@ import dev.quorumgate.state.runs.Pings;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.Header;
+import java.util.Objects;
 import java.util.Optional;
 
 /** {@code /ping/job/JOB{/NAME/VALUE}[/start|/fail|/log|/CODE]}: the report of a run, as the tools for healthchecks send it. */
@@ -36,7 +36,7 @@ public final class PingHandler implements Handler {
         try {
             parsed = PingParser.parse(
                     Requests.path(ctx),
-                    QueryParameters.all(ctx),
+                    PingQuery.parse(Objects.requireNonNullElse(ctx.queryString(), "")),
                     Requests.header(ctx, Header.USER_AGENT),
                     service.settings().names());
         } catch (RequestException malformed) {
