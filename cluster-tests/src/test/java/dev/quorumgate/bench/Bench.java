@@ -12,7 +12,7 @@ public final class Bench {
     private static final List<String> USUAL =
             List.of("--memory", "--burst", "--short", "--restart", "--cluster", "--throughput", "--rates", "--node");
 
-    private static final List<String> COMPARED = List.of("--burst", "--short", "--rates");
+    private static final List<String> COMPARED = List.of("--burst", "--short", "--rates", "--old-runs");
 
     private Bench() {}
 
@@ -57,6 +57,7 @@ public final class Bench {
             case "--node" -> new NodeBench(plan).run();
             case "--aggregation" -> AggregationBench.run(plan);
             case "--otlp" -> OtlpBench.run(plan);
+            case "--old-runs" -> new OldRunsBench(plan, columns(usual, baseline, usual)).run();
             case "--growth" -> GrowthBench.run(plan);
             default -> throw new IllegalArgumentException("unknown argument: " + part);
         };

@@ -41,6 +41,9 @@ final class Absences {
         if (expected.due().isOverdue(now)) {
             all.add(new Absence(key, expected.due().expected() - slack, Long.MAX_VALUE));
         }
+        if (check.check().groups().size() > RunStrip.LENGTH && check.longestPauseSeconds() < 3 * slack) {
+            return; // no gap among its latest runs
+        }
         for (PushHistory.Pause pause :
                 RunStrip.historyOf(check).map(PushHistory::pauses).orElse(List.of())) {
             if (pause.seconds() > 3 * slack) {

@@ -23,7 +23,12 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
     static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.Description> ofJob, JobRules rules) {
         Optional<Job.Description> stated = ofJob;
         JobSettings settings = ofJob.map(Job.Description::settings).orElse(JobSettings.NONE);
+        JobSettings previous = null;
         for (GroupRuns each : stating(groups)) {
+            if (Objects.equals(each.facts().stated(), previous)) {
+                continue;
+            }
+            previous = each.facts().stated();
             StatedSettings own = each.group().runs().stated().orElseThrow();
             JobSettings next = settings.with(own.settings());
             if (!next.equals(settings)) {
@@ -46,10 +51,15 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
 
     /** Returns the groups that have stated settings, in the order in which they last did. */
     static List<GroupRuns> stating(List<GroupRuns> groups) {
-        List<GroupRuns> stating = new ArrayList<>(groups);
-        stating.removeIf(each -> each.group().runs().stated().isEmpty());
-        stating.sort(Comparator.comparingLong(
-                each -> each.group().runs().stated().orElseThrow().latestNanos()));
+        List<GroupRuns> stating = new ArrayList<>();
+        for (GroupRuns each : groups) {
+            if (each.group().runs().stated().isPresent()) {
+                stating.add(each);
+            }
+        }
+        stating.sort(Comparator.<GroupRuns>comparingLong(
+                        each -> each.group().runs().stated().orElseThrow().latestNanos())
+                .thenComparing(GroupRuns::key));
         return stating;
     }
 

@@ -18,15 +18,28 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The runs of a check at one moment, at which a start may have become a failure. Times are Unix nanoseconds. */
 final class CheckRuns {
     /** Reports within this time are one run, while no interval is known. */
     static final Duration DEFAULT_GAP = Duration.ofHours(1);
 
+    /** One more than the runs that end a flapping alert, because the latest may still be running. */
+    private static final int RECENT_GROUPS = 4;
+
     private final Check check;
     private final JobFacts job;
-    private final List<Report> reports = new ArrayList<>();
+    private final Instant now;
+    private final long nowNanos;
+
+    /** The results that depend on the clock: unfinished runs, and the age of {@code last_success}. */
+    private final List<Report> timedReports = new ArrayList<>();
+
+    /** Built on first use, because the state of most checks needs none. */
+    private @Nullable List<Report> reports;
+
+    private boolean isCalm = true;
     private long firstRunNanos = Long.MAX_VALUE;
     private long lastRunNanos;
     private long longestPauseSeconds;
@@ -36,24 +49,28 @@ final class CheckRuns {
     CheckRuns(Check check, JobFacts job, Instant now) {
         this.check = check;
         this.job = job;
-        long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        this.now = now;
+        this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
         int left = check.groups().size();
         for (GroupRuns each : check.groups()) {
-            reports.addAll(each.reports(nowNanos));
-            each.pings().open().forEach(start -> add(each, start, nowNanos));
-            each.facts().lastSuccess().ifPresent(seconds -> reports.add(lastSuccess(each, seconds, now)));
-            endsByNanos = Math.max(endsByNanos, each.exportsUntilNanos());
+            if (!each.facts().isCalm()) {
+                isCalm = false;
+                each.pings().open().forEach(start -> add(each, start));
+                each.facts().lastSuccess().ifPresent(seconds -> timedReports.add(lastSuccess(each, seconds)));
+            }
+            if (!each.group().runs().processes().runs().isEmpty()) {
+                endsByNanos = Math.max(endsByNanos, each.exportsUntilNanos());
+            }
             addTimes(each.group(), --left < RunStrip.LENGTH - 1);
         }
-        reports.sort(Report.OLDEST_FIRST);
     }
 
-    private void add(GroupRuns group, Pings.Start start, long nowNanos) {
+    private void add(GroupRuns group, Pings.Start start) {
         Duration limit =
                 job.ledger().runLimit(group.key(), group.pings(), policy().ofPings(), job.rules(), Matching.DIRECT);
         long deadline = start.timeNanos() + limit.toNanos();
         if (nowNanos > deadline) {
-            reports.add(group.report(
+            timedReports.add(group.report(
                     Report.Source.PING,
                     0,
                     start.timeNanos(),
@@ -70,7 +87,7 @@ final class CheckRuns {
     }
 
     /** A group fails if it has pushed in a later run than that of its last success, and the next success is overdue. */
-    private Report lastSuccess(GroupRuns runs, long seconds, Instant now) {
+    private Report lastSuccess(GroupRuns runs, long seconds) {
         Group group = runs.group();
         Optional<Long> unsuccessfulFrom = schedule()
                 .map(schedule -> schedule.after(seconds).with(policy().grace()))
@@ -91,7 +108,8 @@ final class CheckRuns {
 
     /** @param followsPrevious false among old groups, of which only some are known */
     private void addTimes(Group group, boolean followsPrevious) {
-        if (group.lastRunNanos() != 0) {
+        long last = group.lastRunNanos();
+        if (last != 0) {
             long first = GroupRuns.firstRunNanos(group);
             long sincePrevious =
                     lastRunNanos == 0 || !followsPrevious ? 0 : TimeUnit.NANOSECONDS.toSeconds(first - lastRunNanos);
@@ -99,7 +117,7 @@ final class CheckRuns {
                     longestPauseSeconds, Math.max(sincePrevious, group.pace().longestPauseSeconds()));
             firstRunNanos = Math.min(
                     firstRunNanos, group.pace().isEmpty() ? first : group.pace().firstNanos());
-            lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
+            lastRunNanos = Math.max(lastRunNanos, last);
         }
     }
 
@@ -113,7 +131,33 @@ final class CheckRuns {
 
     /** Returns the results, the oldest one first. */
     List<Report> reports() {
+        if (reports == null) {
+            List<Report> all = new ArrayList<>();
+            check.groups().forEach(each -> all.addAll(each.reports(nowNanos)));
+            all.addAll(timedReports);
+            all.sort(Report.OLDEST_FIRST);
+            reports = all;
+        }
         return reports;
+    }
+
+    /** Returns whether all its groups are {@linkplain GroupFacts#isCalm calm}, so that no report is a failure. */
+    boolean isCalm() {
+        return isCalm;
+    }
+
+    /** Returns the check with all its failures, but only its latest successful groups. */
+    CheckRuns abridged() {
+        List<GroupRuns> kept = new ArrayList<>();
+        int left = check.groups().size();
+        for (GroupRuns each : check.groups()) {
+            if (--left < RECENT_GROUPS || !each.facts().isCalm()) {
+                kept.add(each);
+            }
+        }
+        return kept.size() == check.groups().size()
+                ? this
+                : new CheckRuns(new Check(check.key(), policy(), check.stated(), kept), job, now);
     }
 
     long lastRunNanos() {
@@ -154,7 +198,7 @@ final class CheckRuns {
     }
 
     private LongStream successes() {
-        return reports.stream()
+        return reports().stream()
                 .filter(each -> each.source().hasRuns() && !each.isFailure())
                 .mapToLong(Report::timeNanos);
     }
@@ -190,12 +234,13 @@ final class CheckRuns {
         if (!policy().isAutomatic() || check.hasSeveralSuccessfulGroups()) {
             return false;
         }
-        long first = reports.isEmpty()
+        List<Report> all = reports();
+        long first = all.isEmpty()
                 ? firstRunNanos
-                : Math.min(firstRunNanos, reports.get(0).timeNanos());
-        long last = reports.isEmpty()
+                : Math.min(firstRunNanos, all.get(0).timeNanos());
+        long last = all.isEmpty()
                 ? lastRunNanos
-                : Math.max(lastRunNanos, reports.get(reports.size() - 1).timeNanos());
+                : Math.max(lastRunNanos, all.get(all.size() - 1).timeNanos());
         long span = Math.max(0, last - first);
         return span == 0 || span < runNanos();
     }
@@ -228,7 +273,7 @@ final class CheckRuns {
                 : Optional.empty();
     }
 
-    CheckRuns with(JobPolicy policy, Optional<Job.Description> stated, Instant now) {
+    CheckRuns with(JobPolicy policy, Optional<Job.Description> stated) {
         return new CheckRuns(new Check(check.key(), policy, stated, check.groups()), job, now);
     }
 

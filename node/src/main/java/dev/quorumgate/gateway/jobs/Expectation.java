@@ -71,7 +71,7 @@ record Expectation(
         Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
         checks.stream().filter(each -> each.policy().isShared()).forEach(each -> {
             JobPolicy policy = policies.computeIfAbsent(each.policy(), JobPolicy::withoutRule);
-            originals.put(each.with(policy, each.check().stated(), now), each);
+            originals.put(each.with(policy, each.check().stated()), each);
         });
         List<Expectation> missed = new ArrayList<>();
         for (Expectation each : of(List.copyOf(originals.keySet()), job, now, /* isWholeJob= */ false)) {

@@ -58,7 +58,7 @@ final class Failures {
     private record Neighbours(Optional<Arrival> secondNewest, int failuresInARow) {}
 
     Failures(List<CheckRuns> checks) {
-        this.families = CheckRuns.byFamily(checks);
+        this.families = checks.stream().allMatch(CheckRuns::isCalm) ? Map.of() : CheckRuns.byFamily(checks);
     }
 
     /** Returns the latest failure that no later run of the check has ended, whatever {@code fail_after} and other checks say. */
@@ -167,8 +167,23 @@ final class Failures {
         return !number.isEmpty() && number.equals(policy.runNumber(later.key()));
     }
 
-    /** Returns the runs of each source that has had a failure. Processes of several hosts share a group, so each host has its own list. */
+    /** Like {@link #allFailedSeries}, but empty if the latest groups alone show that the check has recovered. */
     private static List<List<Report>> failedSeries(CheckRuns check) {
+        if (check.isCalm()) {
+            return List.of();
+        }
+        CheckRuns abridged = check.abridged();
+        return !abridged.equals(check) && allFailedSeries(abridged).stream().allMatch(Failures::hasRecovered)
+                ? List.of()
+                : allFailedSeries(check);
+    }
+
+    private static boolean hasRecovered(List<Report> runs) {
+        return runs.stream().skip(Math.max(0, runs.size() - RECOVERY_RUNS)).noneMatch(Report::isFailure);
+    }
+
+    /** Returns the runs of each source that has had a failure. Processes of several hosts share a group, so each host has its own list. */
+    private static List<List<Report>> allFailedSeries(CheckRuns check) {
         Set<Report.Source> failed = EnumSet.noneOf(Report.Source.class);
         for (Report each : check.reports()) {
             if (each.isFailure()) {

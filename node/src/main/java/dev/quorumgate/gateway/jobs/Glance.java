@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +20,11 @@ final class Glance {
     private boolean isPlain;
     private boolean hasSilent;
     private boolean mayBeRunning;
+
+    /** Whether all groups are one-offs of one team and environment, so that the latest meets the schedule for all. */
+    private boolean areOneOffs;
+
+    private List<Label> scope = List.of();
     private int groups;
     private long lastRunNanos;
     private long statedNanos;
@@ -27,6 +34,9 @@ final class Glance {
         this.silence = silence;
         this.facts = first;
         this.isPlain = first.isCalm();
+        this.areOneOffs = first.address() == 0
+                && first.policy().isAutomatic()
+                && first.policy().origin() == Job.Origin.PING;
     }
 
     String job() {
@@ -47,8 +57,17 @@ final class Glance {
                     ? statedNanos
                     : Math.max(statedNanos, group.runs().stated().get().sinceNanos());
             mayBeRunning |= group.hasExports() || group.isExpired();
-            hasSilent = hasSilent || (next.address() == 0 && silence.mayBeOverdue(group, next.policy()));
+            areOneOffs = areOneOffs && isOneOffInScope(group);
+            hasSilent = hasSilent || (next.address() == 0 && silence.mayBeOverdueAlone(group, next.policy()));
         }
+    }
+
+    private boolean isOneOffInScope(Group group) {
+        List<Label> previous = scope;
+        scope = KeyPatterns.scope(group.key());
+        return !mayBeRunning
+                && (groups == 1 || scope.equals(previous))
+                && !GroupRuns.mayHaveRepeated(group, facts.policy().interval().toNanos() / 2);
     }
 
     /** Returns null if it takes a verdict. */
@@ -71,6 +90,6 @@ final class Glance {
                     Math.max(statedNanos, TimeUnit.SECONDS.toNanos(policy.plan().appliedAt())) > lastRunNanos;
             return mayBeRunning || isScheduleNew ? null : Job.State.OVERDUE;
         }
-        return hasSilent && groups > 1 ? null : Job.State.OK;
+        return hasSilent && groups > 1 && !areOneOffs ? null : Job.State.OK;
     }
 }

@@ -94,6 +94,13 @@ record GroupFacts(
                 lastSuccess);
     }
 
+    /** For calm groups of one address, this is a quicker {@code equals}. */
+    boolean hasSettingsOf(GroupFacts other) {
+        return Objects.equals(policy, other.policy)
+                && Objects.equals(stated, other.stated)
+                && Objects.equals(conditions, other.conditions);
+    }
+
     GroupFacts withoutAddress() {
         return address == 0 ? this : new GroupFacts(policy, stated, 0, isCalm, conditions, metCondition, lastSuccess);
     }

@@ -12,10 +12,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The runs of a group, whatever has become of it. Only this class reads the lists of pings, pushes and processes. Times are Unix nanoseconds. */
-record GroupRuns(Group group, Presence presence, GroupFacts facts) {
-    static final Comparator<GroupRuns> OLDEST_FIRST =
-            Comparator.comparingLong(GroupRuns::latestNanos).thenComparing(GroupRuns::key);
+/**
+ * The runs of a group, whatever has become of it. Only this class reads the lists of pings, pushes and processes. Times
+ * are Unix nanoseconds.
+ *
+ * @param latestNanos the time of its last run, start or refusal
+ */
+record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNanos) {
+    static final Comparator<GroupRuns> OLDEST_FIRST = (one, other) -> one.latestNanos != other.latestNanos
+            ? Long.compare(one.latestNanos, other.latestNanos)
+            : one.key().compareTo(other.key());
 
     enum Presence {
         STORED,
@@ -26,6 +32,10 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts) {
         NEVER_STORED,
         /** Only a schedule names it. */
         AWAITED
+    }
+
+    GroupRuns(Group group, Presence presence, GroupFacts facts) {
+        this(group, presence, facts, latestNanosOf(group));
     }
 
     static boolean areAllGood(Group group) {
@@ -64,9 +74,8 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts) {
         return group.key();
     }
 
-    /** Returns the time of its last run, start or refusal. */
-    long latestNanos() {
-        List<Pings.Start> open = pings().open();
+    private static long latestNanosOf(Group group) {
+        List<Pings.Start> open = group.runs().pings().open();
         List<Run> pushes = group.runs().pushes();
         return Math.max(
                 Math.max(group.lastRunNanos(), group.failure().timeNanos()),

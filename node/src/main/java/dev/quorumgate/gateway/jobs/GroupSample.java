@@ -6,14 +6,14 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,13 +36,15 @@ final class GroupSample {
     private final int checksMax;
     private final List<GroupRuns> kept = new ArrayList<>();
     private final Map<Kind, Alike> byFacts = new HashMap<>();
+
+    /** The kind that each address with a wildcard had last. Hashing all facts of each group takes much longer. */
+    private final Map<Long, Alike> byAddress = new HashMap<>();
+
     private @Nullable Alike previous;
     private int stored;
     private int scopes;
-    private final Consumer<BiConsumer<Group, GroupFacts>> wholeJob;
-
-    /** The sorted hashes of the address and the scope of each group; null while there are few kinds. */
-    private long @Nullable [] census;
+    private final Census addressCensus;
+    private final Census scopeCensus;
 
     /** Only the latest one-offs of a team or an environment matter, and other groups must not displace them. */
     private record Kind(GroupFacts facts, List<Label> scope, boolean isOneOff) {}
@@ -55,6 +57,9 @@ final class GroupSample {
         int silentCount;
         long droppedBeforeNanos;
 
+        /** Whether each group has had one run, and holds nothing else that the state of its check could depend on. */
+        boolean areSingleRuns = true;
+
         Alike(Kind kind) {
             this.kind = kind;
             scopes += kind.scope.isEmpty() ? 0 : 1;
@@ -64,9 +69,17 @@ final class GroupSample {
             if (kind.facts.address() != 0) {
                 return LATEST_MAX;
             }
-            return census == null || kind.scope.isEmpty()
+            return !hasManyKinds() || kind.scope.isEmpty()
                     ? checksMax
                     : Math.max(LATEST_OF_A_SCOPE_MIN, checksMax / scopes);
+        }
+
+        /** A check that has never failed needs only its first run, for its age, and the runs that its strip shows. */
+        void dropMiddle() {
+            if (areSingleRuns && latest.size() > RunStrip.LENGTH) {
+                latest.sort(GroupRuns.OLDEST_FIRST);
+                latest.subList(1, latest.size() - RunStrip.LENGTH).clear();
+            }
         }
 
         /** Pods come in the order of time, for which a sort now and then is quicker than a heap. */
@@ -82,7 +95,10 @@ final class GroupSample {
 
     /** @param wholeJob visits all groups of the job once more */
     GroupSample(Silence silence, int checksMax, Consumer<BiConsumer<Group, GroupFacts>> wholeJob) {
-        this.wholeJob = wholeJob;
+        this.addressCensus = new Census(hashes -> wholeJob.accept((group, facts) ->
+                hashes.accept(facts.address() == 0 ? group.key().hash64() : facts.address())));
+        this.scopeCensus = new Census(hashes -> wholeJob.accept(
+                (group, facts) -> hashes.accept(KeyPatterns.scope(group.key()).hashCode())));
         this.checksMax = checksMax;
         this.silence = silence;
     }
@@ -99,10 +115,8 @@ final class GroupSample {
             return;
         }
         JobPolicy policy = facts.policy();
-        Kind kind = kindOf(group, facts);
-        Alike alike =
-                previous != null && previous.kind.equals(kind) ? previous : byFacts.computeIfAbsent(kind, Alike::new);
-        previous = alike;
+        Alike alike = find(group, facts);
+        Kind kind = alike.kind;
         if (kind.facts.address() == 0
                 && (!kind.isOneOff || policy.isLearned())
                 && silence.mayBeOverdue(group, policy)) {
@@ -110,17 +124,40 @@ final class GroupSample {
             alike.silent.offer(new GroupRuns(group, presence, facts));
         }
         alike.count++;
+        alike.areSingleRuns &= presence == GroupRuns.Presence.STORED && isSingleRun(group);
         if (group.lastRunNanos() >= alike.droppedBeforeNanos) {
-            alike.latest.add(new GroupRuns(group, presence, facts));
+            alike.latest.add(new GroupRuns(group, presence, kind.facts.address() == 0 ? facts : kind.facts));
             if (alike.latest.size() >= 10 * alike.max()) {
                 alike.trim();
             }
         }
     }
 
+    private static boolean isSingleRun(Group group) {
+        return group.pace().longestPauseSeconds() == 0
+                && group.lastRunNanos() != 0
+                && group.runs().warnings().isEmpty()
+                && group.runs().processes().runs().isEmpty();
+    }
+
+    private Alike find(Group group, GroupFacts facts) {
+        Alike known = facts.address() == 0 ? null : byAddress.get(facts.address());
+        if (known != null && known.kind.facts.hasSettingsOf(facts)) {
+            return known;
+        }
+        Kind kind = kindOf(group, facts);
+        Alike alike =
+                previous != null && previous.kind.equals(kind) ? previous : byFacts.computeIfAbsent(kind, Alike::new);
+        previous = alike;
+        if (kind.facts.address() != 0) {
+            byAddress.put(facts.address(), alike);
+        }
+        return alike;
+    }
+
     /** The only group of an address is sampled like one without a star, and the only one of a scope like a lasting check. */
     private Kind kindOf(Group group, GroupFacts facts) {
-        if (facts.address() != 0 && !isKnownToBeUnique(facts.address())) {
+        if (facts.address() != 0 && !(hasManyKinds() && addressCensus.isUnique(facts.address()))) {
             return new Kind(facts, List.of(), /* isOneOff= */ false);
         }
         JobPolicy policy = facts.policy();
@@ -129,41 +166,38 @@ final class GroupSample {
                 : policy.interval().toNanos() / 2;
         if (policy.isAutomatic() && !GroupRuns.mayHaveRepeated(group, gapNanos)) {
             List<Label> scope = KeyPatterns.scope(group.key());
-            if (scope.isEmpty() || !isKnownToBeUnique(scope.hashCode())) {
+            if (scope.isEmpty() || !(hasManyKinds() && scopeCensus.isUnique(scope.hashCode()))) {
                 return new Kind(facts.withoutAddress(), scope, /* isOneOff= */ true);
             }
         }
         return new Kind(facts.withoutAddress(), List.of(), /* isOneOff= */ false);
     }
 
-    private boolean isKnownToBeUnique(long hash) {
-        if (byFacts.size() < KINDS_MAX) {
-            return false;
-        }
-        if (census == null) {
-            LongStream.Builder hashes = LongStream.builder();
-            wholeJob.accept((group, facts) -> hashes.add(
-                            facts.address() == 0 ? group.key().hash64() : facts.address())
-                    .add(KeyPatterns.scope(group.key()).hashCode()));
-            census = hashes.build().sorted().toArray();
-        }
-        int at = Arrays.binarySearch(census, hash);
-        return (at == 0 || census[at - 1] != hash) && (at == census.length - 1 || census[at + 1] != hash);
+    private boolean hasManyKinds() {
+        return byFacts.size() >= KINDS_MAX;
     }
 
-    /** Adds the chosen groups to a list, in the order of their keys. */
+    /** Adds the chosen groups to a list. Those with equal facts are adjacent. */
     Counts finish(List<GroupRuns> groups) {
         groups.addAll(kept);
+        Set<Long> troubled = kept.stream().map(each -> each.facts().address()).collect(Collectors.toSet());
         int omitted = 0;
         int omittedSilent = 0;
         for (Alike alike : byFacts.values()) {
             alike.trim();
+            if (alike.kind.facts.address() != 0) {
+                if (hasManyKinds() && !troubled.contains(alike.kind.facts.address())) {
+                    alike.dropMiddle();
+                }
+                groups.addAll(alike.latest);
+                continue;
+            }
             Map<GroupingKey, GroupRuns> chosen = new HashMap<>();
             alike.silent.sorted().forEach(each -> chosen.put(each.key(), each));
             alike.latest.forEach(each -> chosen.put(each.key(), each));
             groups.addAll(chosen.values());
             JobPolicy policy = alike.kind.facts.policy();
-            omitted += alike.kind.facts.address() == 0 ? alike.count - chosen.size() : 0;
+            omitted += alike.count - chosen.size();
             if (alike.silentCount > SILENT_MAX && !policy.isLearned() && !policy.isShared()) {
                 omittedSilent += alike.silentCount
                         - (int) chosen.values().stream()
@@ -171,7 +205,6 @@ final class GroupSample {
                                 .count();
             }
         }
-        groups.sort(Comparator.comparing(GroupRuns::key));
         return new Counts(stored, omitted, omittedSilent);
     }
 }

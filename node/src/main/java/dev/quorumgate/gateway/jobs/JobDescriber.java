@@ -29,6 +29,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
     private static final int NAMED_MAX = 20;
     static final int CHECKS_MAX = 100;
     private static final int REPORTS_MAX = 100;
+    private static final int OLDER_GROUPS_MAX = 500;
 
     /** @param wanted selects the checks to describe, by position and address */
     Job job(BiPredicate<Integer, GroupingKey> wanted) {
@@ -142,8 +143,29 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                         verdict.isExplained(expected)));
     }
 
+    /**
+     * Returns the checks whose reports make up the job's runs. Hundreds of checks with a group for each run would only
+     * repeat each other's successes. So beyond a budget, a check with many groups contributes only if it has failed.
+     */
+    private List<CheckRuns> checksForHistory() {
+        List<CheckRuns> latestFirst = new ArrayList<>(verdict.checks());
+        latestFirst.sort(Comparator.comparingLong(check -> -check.lastRunNanos()));
+        Set<CheckRuns> excess = new HashSet<>();
+        int olderGroups = 0;
+        for (CheckRuns check : latestFirst) {
+            if (olderGroups >= OLDER_GROUPS_MAX && check.check().groups().size() > 1) {
+                excess.add(check);
+            }
+            olderGroups += check.check().groups().size() - 1;
+        }
+        List<CheckRuns> checks = new ArrayList<>(verdict.checks());
+        checks.removeIf(check -> excess.contains(check) && check.isCalm());
+        checks.replaceAll(check -> excess.contains(check) ? check.abridged() : check);
+        return checks;
+    }
+
     private List<CheckRuns> withTrashed() {
-        List<CheckRuns> all = new ArrayList<>(verdict.checks());
+        List<CheckRuns> all = checksForHistory();
         trashed.forEach(each -> all.add(new CheckRuns(
                 new Check(new CheckKey(each.key()), each.facts().policy(), Optional.empty(), List.of(each)),
                 verdict.facts(),
@@ -207,7 +229,8 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
 
     private Optional<Fault> lastOutput() {
         return verdict.checks().stream()
-                .flatMap(check -> check.reports().stream())
+                .filter(check -> !check.isCalm())
+                .flatMap(check -> check.abridged().reports().stream())
                 .filter(Report::counts)
                 .flatMap(report -> Stream.ofNullable(report.fault()))
                 .filter(fault -> !fault.output().isEmpty() && fault.cause() == Fault.Cause.EXIT_CODE)
@@ -219,7 +242,8 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
         Map<Warning.Kind, Runs.Warned> latest = new EnumMap<>(Warning.Kind.class);
         verdict.facts().checks().stream()
                 .flatMap(check -> check.groups().stream())
-                .filter(each -> each.presence() != GroupRuns.Presence.DELETED)
+                .filter(each ->
+                        !each.group().runs().warnings().isEmpty() && each.presence() != GroupRuns.Presence.DELETED)
                 .map(GroupRuns::group)
                 .flatMap(group -> group.runs().warnings().stream().filter(each -> !each.isOver(group.pushTimeNanos())))
                 .forEach(each -> latest.merge(

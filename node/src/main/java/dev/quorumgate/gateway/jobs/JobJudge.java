@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Judges the jobs and groups of a view at one moment. The result depends on nothing else, so all nodes agree. For one thread. */
 public final class JobJudge {
@@ -19,6 +20,9 @@ public final class JobJudge {
     private final Groups view;
     private final JobReader reader;
     private final Instant now;
+
+    /** A list needs a verdict to sort a job, and again to show it. Keeping only one bounds the memory. */
+    private @Nullable Verdict largest;
 
     /** @param view has only the groups that the client may scrape */
     public JobJudge(Groups view, Permissions client, Instant now) {
@@ -83,7 +87,15 @@ public final class JobJudge {
     }
 
     Verdict verdict(String job) {
-        return new Verdict(reader.read(job, GroupSample.LATEST_MAX, /* withAllGone= */ false), now);
+        if (largest != null && largest.facts().name().equals(job)) {
+            return largest;
+        }
+        Verdict verdict = new Verdict(reader.read(job, GroupSample.LATEST_MAX, /* withAllGone= */ false), now);
+        if (largest == null
+                || verdict.facts().counts().stored() > largest.facts().counts().stored()) {
+            largest = verdict;
+        }
+        return verdict;
     }
 
     public Groups view() {

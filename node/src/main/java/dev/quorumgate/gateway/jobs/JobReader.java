@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -173,12 +172,10 @@ final class JobReader {
         List<GroupRuns> groups = new ArrayList<>();
         GroupSample.Counts counts = sample(job, checksMax, withAllGone).finish(groups);
         RunLabels runLabels = new RunLabels(groups);
-        Map<CheckKey, List<GroupRuns>> byAddress = new LinkedHashMap<>();
-        groups.forEach(each -> byAddress
-                .computeIfAbsent(runLabels.addressOf(each.key(), each.facts()), any -> new ArrayList<>())
-                .add(each));
+        Optional<Job.Description> ofJob = settingsOfJob(job);
         List<Check> checks = new ArrayList<>();
-        byAddress.forEach((address, its) -> checks.add(Check.of(address, its, settingsOfJob(job), rules)));
+        runLabels.byAddress(groups).forEach((address, members) -> checks.add(Check.of(address, members, ofJob, rules)));
+        checks.sort(Comparator.comparing(check -> check.key().labels()));
         checks.addAll(awaited(job, checks));
         return facts(job, checks, runLabels.joinsGroups() ? new GroupSample.Counts(counts.stored(), 0, 0) : counts);
     }
@@ -364,10 +361,13 @@ final class JobReader {
             return;
         }
         GroupingKey first = GroupingKey.ofJob(job);
+        boolean isFirstLeaf = true;
         for (Leaf<GroupingKey, Group> leaf : groups.leavesFrom(first)) {
+            int from = isFirstLeaf ? leaf.ceiling(first, Comparator.naturalOrder()) : 0;
+            isFirstLeaf = false;
             List<GroupFacts> facts = GroupFacts.of(leaf, rules).facts();
             boolean fillsLeaf = leaf.key(leaf.size() - 1).job().equals(job);
-            for (int i = leaf.ceiling(first, Comparator.naturalOrder()); i < leaf.size(); i++) {
+            for (int i = from; i < leaf.size(); i++) {
                 if (!fillsLeaf && !leaf.key(i).job().equals(job)) {
                     return;
                 }

@@ -2,11 +2,14 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds the addresses within a job. The run labels of a ping also apply to the other groups that differ only in these labels. */
@@ -20,18 +23,32 @@ final class RunLabels {
     private final Map<Long, CheckKey> byHash = new HashMap<>();
 
     RunLabels(List<GroupRuns> groups) {
-        for (GroupRuns each : Check.stating(groups)) {
-            each.group().runs().settings().runLabels().ifPresent(names -> state(each.key(), names));
+        List<GroupRuns> stating = new ArrayList<>();
+        Set<List<String>> lists = new HashSet<>();
+        for (GroupRuns each : groups) {
+            Optional<List<String>> names = each.facts().stated().runLabels();
+            if (names.isPresent()) {
+                stating.add(each);
+                lists.add(names.get());
+            }
+        }
+        // The order matters only if one list can replace another.
+        for (GroupRuns each : lists.size() > 1 ? Check.stating(stating) : stating) {
+            state(each.key(), each.facts(), each.facts().stated().runLabels().orElseThrow());
         }
     }
 
     /** A ping replaces the run labels of the check that it has belonged to. */
-    private void state(GroupingKey key, List<String> names) {
-        addresses.forEach((earlier, keys) -> keys.remove(CheckKey.without(key, earlier)));
+    private void state(GroupingKey key, GroupFacts facts, List<String> names) {
+        if (addresses.size() == 1 && addresses.containsKey(names)) {
+            addresses.get(names).add(without(key, facts, names));
+            return;
+        }
+        addresses.forEach((earlier, keys) -> keys.remove(without(key, facts, earlier)));
         addresses.values().removeIf(Set::isEmpty);
         if (!names.equals(JobSettings.DEFAULT_RUN_LABELS)
                 && (addresses.size() < LISTS_MAX || addresses.containsKey(names))) {
-            addresses.computeIfAbsent(names, any -> new HashSet<>()).add(CheckKey.without(key, names));
+            addresses.computeIfAbsent(names, any -> new HashSet<>()).add(without(key, facts, names));
         }
     }
 
@@ -40,11 +57,30 @@ final class RunLabels {
         return addresses.keySet().stream().anyMatch(names -> !names.isEmpty());
     }
 
+    Map<CheckKey, List<GroupRuns>> byAddress(List<GroupRuns> groups) {
+        Map<CheckKey, List<GroupRuns>> byAddress = new HashMap<>();
+        List<GroupRuns> members = new ArrayList<>();
+        GroupFacts previous = null;
+        for (GroupRuns each : groups) {
+            GroupFacts facts = each.facts();
+            boolean isSameCheck = addresses.isEmpty()
+                    && facts.address() != 0
+                    && Objects.equals(facts, previous)
+                    && facts.stated().runLabels().isEmpty();
+            if (!isSameCheck) {
+                members = byAddress.computeIfAbsent(addressOf(each.key(), facts), any -> new ArrayList<>());
+            }
+            members.add(each);
+            previous = facts;
+        }
+        return byAddress;
+    }
+
     CheckKey addressOf(GroupingKey key, GroupFacts facts) {
         JobPolicy policy = facts.policy();
         if (!policy.eachGroup() && policy.ofRules().runLabels().isEmpty()) {
             for (Map.Entry<List<String>, Set<CheckKey>> each : addresses.entrySet()) {
-                CheckKey address = CheckKey.without(key, each.getKey());
+                CheckKey address = without(key, facts, each.getKey());
                 if (each.getValue().contains(address)) {
                     return address;
                 }
@@ -53,8 +89,19 @@ final class RunLabels {
                 return CheckKey.of(key, JobPolicy.NONE); // a later ping has withdrawn them
             }
         }
+        return ownAddress(key, facts);
+    }
+
+    private CheckKey without(GroupingKey key, GroupFacts facts, List<String> names) {
+        return names.equals(facts.policy().runLabels().orElse(null))
+                ? ownAddress(key, facts)
+                : CheckKey.without(key, names);
+    }
+
+    /** Returns the address by the group's own settings. */
+    private CheckKey ownAddress(GroupingKey key, GroupFacts facts) {
         return facts.address() == 0
                 ? new CheckKey(key)
-                : byHash.computeIfAbsent(facts.address(), any -> CheckKey.of(key, policy));
+                : byHash.computeIfAbsent(facts.address(), any -> CheckKey.of(key, facts.policy()));
     }
 }

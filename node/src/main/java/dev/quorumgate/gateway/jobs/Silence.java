@@ -40,6 +40,14 @@ final class Silence {
         return overdueAt(pace.firstNanos(), pace.lastNanos(), pace.longestPauseSeconds(), false);
     }
 
+    /** While other groups meet its rule, only a schedule from its pings or its own pace can make a group overdue. */
+    boolean mayBeOverdueAlone(Group group, JobPolicy policy) {
+        boolean hasOwnDeadline = !policy.isShared()
+                || policy.ofPings().timing().isPresent()
+                || overdueAt(group.pace()) <= now.getEpochSecond();
+        return hasOwnDeadline && mayBeOverdue(group, policy);
+    }
+
     boolean mayBeOverdue(Group group, JobPolicy policy) {
         if (policy.isLearned()) {
             return policy.eachGroup() || overdueAt(group.pace()) <= now.getEpochSecond();

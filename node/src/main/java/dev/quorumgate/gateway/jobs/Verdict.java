@@ -45,7 +45,7 @@ final class Verdict {
                         .map(latest::get)
                         .filter(last ->
                                 !last.policy().plan().equals(each.policy().plan()))
-                        .map(last -> each.with(last.policy(), last.stated(), now))
+                        .map(last -> each.with(last.policy(), last.stated()))
                         .orElse(each));
     }
 

@@ -64,6 +64,47 @@ class ShortcutsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oldRunsOfAHealthyJobNeedNoVerdict(boolean hasRule) {
+        replica.run(TestRules.set(hasRule ? "rules: [{match: '{}', expected_every: 1h}]" : "rules: []"));
+        for (int run = 7000; run < 7010; run++) {
+            replica.pass(Duration.ofHours(1));
+            ping("a", "" + run, 0, hasRule ? Map.of() : Map.of("expected_every", List.of("1h")));
+        }
+        List<Job.State> states = new ArrayList<>();
+
+        new JobReader(replica.view(), Permissions.ALL, now())
+                .glance(/* onlyProblems= */ false, (job, state, last) -> states.add(state));
+
+        assertThat(states).containsExactly(Job.State.OK);
+    }
+
+    @Test
+    void manyTasksNeedOnlyTheirLatestRuns() {
+        for (int run = 0; run < 40; run++) {
+            String id = "" + run;
+            replica.pass(Duration.ofHours(1));
+            replica.store(IntStream.range(run < 37 ? 0 : 1, 120)
+                    .mapToObj(task -> TestPushes.put(TestPushes.key("a", "task", "t" + task, "run_id", id)))
+                    .toList());
+        }
+
+        assertThat(new JobJudge(replica.view(), Permissions.ALL, now())
+                        .verdict("a")
+                        .facts()
+                        .checks())
+                .hasSize(120)
+                .allMatch(check -> check.groups().size() == RunStrip.LENGTH + 1);
+        assertThat(JobProblems.of(replica.view(), now()).alerts())
+                .singleElement()
+                .asString()
+                .contains("task=t0");
+        assertThat(job("a").checks().get(1).runs())
+                .hasSize(RunStrip.LENGTH)
+                .allMatch(run -> run.result() == PastRun.Result.OK);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 1200})
     void theSilentHostsOfALargeFleetAreCounted(int silent) {
         replica.run(TestRules.set("rules: [{match: '{}', expected_every: 1h, each_group: true}]"));
