@@ -12,7 +12,8 @@
 <h2>From a shell</h2>
 @template.copyable(base = frame.base(), text = "echo \"some_metric 3.14\" | " + frame.curl() + " --data-binary @- " + base + "/metrics/job/some_job", what = "the curl command")
 <h2>From a cron job</h2>
-@template.copyable(base = frame.base(), text = "backup.sh; " + frame.pingLine("/job/backup", ""), what = "the cron line")
+@template.copyable(base = frame.base(), text = "backup.sh; " + frame.pingLine("/job/backup", "expected_every=1d"), what = "the cron line")
+<p>Set <code>expected_every</code> to the job's interval. To be notified when a run fails or is missed, <a href="docs?page=docs/alerts.md">set up alerts</a>.</p>
 @template.credentials(frame = frame)
 <h2>Scrape with Prometheus</h2>
 @template.copyable(base = frame.base(), text = "scrape_configs:\n  - job_name: quorumgate\n    scrape_interval: 15s\n    honor_labels: true\n    scheme: " + scheme + "\n    metrics_path: " + prefix + telemetryPath + "\n    static_configs:\n      - targets: [\"" + address + "\"]", what = "the scrape configuration")

@@ -26,8 +26,14 @@
 @template.output(text = check.failure().get().output())
 @endif
 @endif
+!{var isOfJob = check.lastSuccess().isEmpty() && page.chosen().isEmpty();}
+!{var lastSuccess = isOfJob ? job.lastSuccess() : check.lastSuccess();}
+<p data-key="success">@if(lastSuccess.isEmpty())No successful run is recorded.@else Last success${isOfJob ? " of the job" : ""}: @template.local(time = lastSuccess.get()), @template.time(frame = frame, time = lastSuccess.get()).@endif</p>
 </div>
 @endif
+@for(var note : job.groupingNotes())
+<p class="note grouping" data-key="${note}">${note} <a href="docs?page=docs/automatic-grouping.md">About automatic grouping</a></p>
+@endfor
 @for(var warned : job.warnings())
 <p class="notice warning" data-key="${warned.warning().kind()}"><strong>Warning,</strong> @template.time(frame = frame, time = Format.instant(warned.timeNanos())): ${warned.warning().text()}.</p>
 @endfor

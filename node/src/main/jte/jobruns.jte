@@ -8,7 +8,7 @@
 !{var strip = page.strip();}
 !{var log = page.log();}
 <section data-key="runs">
-<h2>Runs@if(page.chosen().isPresent()) of ${page.chosen().get().title()}@endif <small>@if(log.size() == Strip.LOG_ROWS_MAX)Only the latest ${log.size()} are listed: @endif${Strip.summaryOf(log)}@if(!strip.durationText().isEmpty()); ${strip.durationText()}@endif</small></h2>
+<h2>Runs@if(page.chosen().isPresent()) of ${page.chosen().get().title()}@endif <small>@if(log.size() == Strip.LOG_ROWS_MAX)Only the latest runs and problems are listed: @endif${Strip.summaryOf(log)}@if(!strip.durationText().isEmpty()); ${strip.durationText()}@endif</small></h2>
 @if(log.isEmpty())
 <p class="empty">No run has been reported yet.</p>
 @else

@@ -2,6 +2,7 @@
 @import dev.quorumgate.http.pages.view.Frame
 @import dev.quorumgate.http.pages.view.JobsPage
 @import dev.quorumgate.http.pages.view.Links
+@import java.util.Optional
 @param Frame frame
 @param JobsPage page
 @param String telemetryPath
@@ -13,16 +14,16 @@
 <div class="found">
 <p><strong>${Format.count(page.total(), "job")}</strong>@if(page.search().isEmpty()) with ${Format.count(page.groups(), "group")}@else found <a id="to-groups" class="quiet-link" href="${Links.to("groups", "q", page.search())}">Search groups</a> <a class="quiet-link" href="./">Show all</a>@endif</p>
 <nav class="states" aria-label="Filter by state">
-<a class="state" href="${Links.to("./", "q", page.search())}" aria-current="${page.state().isEmpty() ? "true" : null}">all</a>
+<a class="state" href="${page.filteredBy(Optional.empty())}" aria-current="${page.state().isEmpty() ? "true" : null}">all</a>
 @for(var count : page.counts().entrySet())
-<a class="state ${count.getValue() > 0 ? count.getKey().word() : ""}" href="${Links.to("./", "q", page.search(), "state", count.getKey().word())}" aria-current="${page.state().orElse(null) == count.getKey() ? "true" : null}">${Format.count(count.getValue())} ${count.getKey().word()}</a>
+<a class="state ${count.getValue() > 0 ? count.getKey().word() : ""}" href="${page.filteredBy(Optional.of(count.getKey()))}" aria-current="${page.state().orElse(null) == count.getKey() ? "true" : null}">${Format.count(count.getValue())} ${count.getKey().word()}</a>
 @endfor
 </nav>
 </div>
 @if(page.rows().isEmpty())
 <div class="empty"><p>@if(page.total() == 0 && !page.search().isEmpty())No jobs match “${Format.cut(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${page.state().get().word()}.@else There are no jobs.@endif</p></div>
 @else
-@template.jobtable(frame = frame, rows = page.rows())
+@template.jobtable(frame = frame, rows = page.rows(), page = page)
 @template.paging(paging = page.paging(), address = page.address())
 @endif
 <p class="note">Each bar is one run: green if it succeeded, red with a cross if it failed, and empty if it was missed. Taller bars are longer runs. The latest run is on the right. “Learned” means that no schedule is set, and a run is overdue based on the job's usual interval. <a href="docs?page=docs/jobs.md#states">More about states</a></p>

@@ -12,7 +12,7 @@
 <dl class="pairs">
 <div><dt>Expected</dt><dd>${next.schedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().rule().map(number -> "rules#rule-" + number).orElse(null)}">${next.origin()}</a>@endif</dd></div>
 @if(next.expectation().isPresent())
-<div><dt>Grace period</dt><dd>${next.grace()}, ${next.graceOrigin()}</dd></div>
+<div><dt>Grace period</dt><dd>${next.grace()}, ${next.graceOrigin()}${next.graceExtension()}</dd></div>
 @if(next.isRegular())
 <div><dt>Due</dt><dd>@template.local(time = next.due().expectedAt())</dd></div>
 @endif

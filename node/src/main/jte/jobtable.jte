@@ -1,11 +1,14 @@
 @import dev.quorumgate.http.pages.view.Frame
 @import dev.quorumgate.http.pages.view.JobRow
 @import java.util.List
+@import dev.quorumgate.gateway.jobs.JobOrder
+@import dev.quorumgate.http.pages.view.JobsPage
 @param Frame frame
 @param List<JobRow> rows
+@param JobsPage page = null
 <table class="list lines jobs" data-key="jobs">
 <caption class="unseen">Jobs</caption>
-<thead><tr><th scope="col" class="who">Job</th>@template.runheads()<th scope="col" class="n end">Groups</th></tr></thead>
+<thead><tr>@template.jobhead(title = "Job", style = "who", sort = JobOrder.Sort.NAME, page = page)@template.runheads(page = page)<th scope="col" class="n end">Groups</th></tr></thead>
 <tbody>
 @for(var row : rows)
 @template.jobrow(frame = frame, row = row)

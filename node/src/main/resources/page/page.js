@@ -184,7 +184,7 @@ function localize(page) {
 // A cell that is cut shows its whole text under the pointer.
 document.addEventListener("pointerover", (event) => {
   const cell = event.target.closest(".job-name, .team, .lines > tbody > tr > *");
-  if (cell && cell.scrollWidth > cell.clientWidth) cell.title = shownText(cell);
+  if (cell && (cell.scrollWidth > cell.clientWidth || cell.scrollHeight > cell.clientHeight)) cell.title = shownText(cell);
 });
 
 // ---- Searching while it is typed

@@ -126,6 +126,22 @@ class JobPagesTest {
     }
 
     @Test
+    void aVeryLongNameLeavesRoomForDetailsAndTheListCanBeSorted(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        gateway.get("/ping/job/" + "archive-".repeat(20));
+        gateway.get("/ping/job/dump/instance/db-17.example.org/3");
+        Browser browser = open(run, gateway, "/");
+        String details = "const cell = document.querySelector('.why'); return ";
+
+        assertThat(browser.run(details + "cell.scrollWidth - cell.clientWidth")).isEqualTo(0L);
+        assertThat(browser.run(details + "cell.innerText"))
+                .asString()
+                .startsWith("instance=db-17.example.org: exit code 3");
+        browser.click("thead .who a");
+        browser.await("tr.job:first-child", "archive-");
+    }
+
+    @Test
     void showsALongNameAndTheEndOfAnOutput(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         gateway.send(

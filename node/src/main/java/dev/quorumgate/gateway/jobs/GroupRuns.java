@@ -4,11 +4,14 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +89,27 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
 
     Pings pings() {
         return group.runs().pings();
+    }
+
+    /** Returns the last success that the group itself shows; 0 if it shows none. */
+    long lastSuccessNanos() {
+        if (facts.lastSuccess().isPresent()) {
+            return TimeUnit.SECONDS.toNanos(facts.lastSuccess().get());
+        }
+        if (facts.metCondition() != null) {
+            return 0;
+        }
+        List<Run> runs = pings().ended().isEmpty() ? group.runs().processes().runs() : pings().ended();
+        if (runs.isEmpty() && pings().open().isEmpty()) {
+            return group.lastRunNanos();
+        }
+        // The gauge outlasts the list of runs.
+        return runs.stream()
+                .filter(run -> !run.isFailure())
+                .mapToLong(Run::timeNanos)
+                .max()
+                .orElseGet(() -> TimeUnit.SECONDS.toNanos(
+                        LastSuccess.of(group, RunFamilies.SUCCESS.metricName()).orElse(0L)));
     }
 
     /** Returns when its last process counts as ended; 0 if none has a known start. */

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param groups number of stored groups; 0 if all pushes were refused, or if only a rule names the job
  * @param failingGroups number of failing checks
  * @param pushTimeNanos time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for never
+ * @param lastSuccess that of the check that gives the job its state, or else the latest successful one of its runs
  * @param expectation empty if there are too few runs to judge, or if the job is not expected to run
  * @param failure the latest one of the failing groups
  * @param lastOutput the latest failed run that has output, also if the job has recovered since
@@ -30,6 +31,7 @@ import java.util.Optional;
  * @param reports the latest results of single groups, the newest one first; empty in a list of jobs
  * @param description what the job says about itself, whether a rule overrides it or not; the latest of its checks
  * @param explanation why it has its state, and what will end it
+ * @param groupingNotes see {@link GroupingNotes}; empty in a list of jobs
  * @param checks the requested ones, with problems first; empty in a list of jobs
  */
 public record Job(
@@ -38,6 +40,7 @@ public record Job(
         int groups,
         int failingGroups,
         long pushTimeNanos,
+        Optional<Instant> lastSuccess,
         Optional<Expectation> expectation,
         SilentGroups silent,
         Optional<Fault> failure,
@@ -49,6 +52,7 @@ public record Job(
         List<Flaky> flaky,
         Optional<Description> description,
         String explanation,
+        List<String> groupingNotes,
         int checkCount,
         List<CheckState> checks) {
     /**
@@ -64,6 +68,7 @@ public record Job(
             State state,
             String explanation,
             long lastRunNanos,
+            Optional<Instant> lastSuccess,
             Optional<Expectation> expectation,
             Optional<Fault> failure,
             Optional<Flaky> flaky,

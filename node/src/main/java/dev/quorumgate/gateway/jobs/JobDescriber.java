@@ -4,6 +4,7 @@ import dev.quorumgate.common.tree.FirstFew;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.runs.Runs;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -37,14 +39,15 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
         List<CheckRuns> checks = worstFirst();
         Job.State state = verdict.state();
         Optional<Job.Expectation> next = verdict.next().flatMap(this::shown);
-        List<CheckRuns> all = withTrashed();
-        List<PastRun> runs = runs(all, next);
+        List<PastRun> runs = runs(withTrashed(checksForHistory()), next);
         List<Job.CheckState> described = IntStream.range(0, checks.size())
                 .filter(i -> wanted.test(i, checks.get(i).check().key().labels()))
                 .mapToObj(checks::get)
                 .map(check -> describe(check, verdict.checks().size() == 1 ? runs : runsOf(check)))
                 .toList();
         Optional<Fault> failure = verdict.latestFailure();
+        Optional<CheckRuns> decisive =
+                checks.stream().filter(check -> verdict.stateOf(check) == state).findFirst();
         return new Job(
                 facts.name(),
                 state,
@@ -57,13 +60,16 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                         .mapToLong(CheckRuns::lastRunNanos)
                         .max()
                         .orElse(0),
+                decisive.flatMap(check ->
+                                lastSuccess(check, () -> verdict.checks().size() == 1 ? runs : runsOf(check)))
+                        .or(() -> Successes.lastAmong(runs)),
                 next,
                 silent(),
                 failure,
                 failure.filter(fault -> !fault.output().isEmpty()).or(this::lastOutput),
                 checks.stream().flatMap(check -> check.runningSince().stream()).min(Comparator.naturalOrder()),
                 runs,
-                described.isEmpty() ? List.of() : reports(all),
+                described.isEmpty() ? List.of() : reports(withTrashed(verdict.checks())),
                 warnings(),
                 checks.stream()
                         .flatMap(check -> verdict.flakinessOf(check).stream())
@@ -72,11 +78,8 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 checks.stream()
                         .flatMap(check -> stated(check).stream())
                         .max(Comparator.comparingLong(Job.Description::sinceNanos)),
-                checks.stream()
-                        .filter(check -> verdict.stateOf(check) == state)
-                        .findFirst()
-                        .map(new Explanations(verdict)::of)
-                        .orElse(""),
+                decisive.map(new Explanations(verdict)::of).orElse(""),
+                described.isEmpty() ? List.of() : GroupingNotes.of(verdict),
                 checks.size() + facts.counts().omitted(),
                 described);
     }
@@ -104,6 +107,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 verdict.stateOf(check),
                 words.of(check),
                 seesAll || !check.check().has(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
+                lastSuccess(check, () -> runs),
                 verdict.expectationOf(check).or(() -> ofItsPlan(check)).flatMap(this::shown),
                 verdict.failureOf(check).map(Failures.Failure::fault),
                 verdict.flakinessOf(check),
@@ -113,6 +117,15 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 reports(List.of(check)),
                 stated(check),
                 words.adviceFor(check));
+    }
+
+    private Optional<Instant> lastSuccess(CheckRuns check, Supplier<List<PastRun>> runs) {
+        if (check.check().latest().presence() == GroupRuns.Presence.AWAITED) {
+            return Optional.empty();
+        }
+        boolean hasJobHistory = seesAll && verdict.checks().size() == 1;
+        return Successes.lastOf(
+                check, () -> hasJobHistory || RunStrip.historyOf(check).isPresent() ? runs.get() : List.of());
     }
 
     /** Returns the next run for a check whose schedule others meet. */
@@ -164,8 +177,8 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
         return checks;
     }
 
-    private List<CheckRuns> withTrashed() {
-        List<CheckRuns> all = checksForHistory();
+    private List<CheckRuns> withTrashed(List<CheckRuns> checks) {
+        List<CheckRuns> all = new ArrayList<>(checks);
         trashed.forEach(each -> all.add(new CheckRuns(
                 new Check(new CheckKey(each.key()), each.facts().policy(), Optional.empty(), List.of(each)),
                 verdict.facts(),
@@ -173,9 +186,13 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
         return all;
     }
 
-    /** A successful push is left out if its group also sends pings, which report the same run. */
+    /**
+     * Returns the latest reports, and the latest failures even if a fleet's successes have displaced them. A successful
+     * push is left out if its group also sends pings, which report the same run.
+     */
     private static List<PastRun> reports(List<CheckRuns> checks) {
         FirstFew<Report> latest = new FirstFew<>(Report.OLDEST_FIRST.reversed(), REPORTS_MAX);
+        FirstFew<Report> failures = new FirstFew<>(Report.OLDEST_FIRST.reversed(), NAMED_MAX);
         for (CheckRuns check : checks) {
             Set<GroupingKey> pinging = new HashSet<>();
             check.reports().stream()
@@ -187,8 +204,13 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                                     ? each.source() == Report.Source.PING
                                     : each.source().hasRuns()))
                     .forEach(latest::offer);
+            check.reports().stream().filter(Report::isFailure).forEach(failures::offer);
         }
-        return latest.sorted().stream().map(List::of).map(RunStrip::runOf).toList();
+        List<Report> listed = latest.sorted();
+        return Stream.concat(listed.stream(), failures.sorted().stream().filter(each -> !listed.contains(each)))
+                .map(List::of)
+                .map(RunStrip::runOf)
+                .toList();
     }
 
     private List<PastRun> runs(List<CheckRuns> all, Optional<Job.Expectation> next) {

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.gateway.jobs.JobOrder.Place;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -19,28 +20,21 @@ public final class JobList {
 
     private final JobJudge judge;
     private final Predicate<String> isWanted;
+    private final Comparator<Place> order;
     private final Map<Job.State, Integer> counts;
 
     /** The beginning of the list for each state, so that the first page needs no second look at all groups. */
     private final Map<Job.State, FirstFew<Place>> heads;
 
-    private record Place(String name, int rank, long latestNanos) {
-        /** Problems first, then the latest push. */
-        static final Comparator<Place> ORDER = (one, other) -> {
-            int order = one.rank != other.rank
-                    ? Integer.compare(one.rank, other.rank)
-                    : Long.compare(other.latestNanos, one.latestNanos);
-            return order != 0 ? order : one.name.compareTo(other.name);
-        };
-    }
-
     private JobList(
             JobJudge judge,
             Predicate<String> isWanted,
+            Comparator<Place> order,
             Map<Job.State, Integer> counts,
             Map<Job.State, FirstFew<Place>> heads) {
         this.judge = judge;
         this.isWanted = isWanted;
+        this.order = order;
         this.counts = counts;
         this.heads = heads;
     }
@@ -51,19 +45,26 @@ public final class JobList {
      * @param isWanted selects jobs by name
      */
     public static JobList of(JobJudge judge, Predicate<String> isWanted) {
+        return of(judge, isWanted, JobOrder.PROBLEMS_FIRST);
+    }
+
+    public static JobList of(JobJudge judge, Predicate<String> isWanted, JobOrder jobOrder) {
+        Comparator<Place> order = jobOrder.comparator();
         Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
         Map<Job.State, FirstFew<Place>> heads = new EnumMap<>(Job.State.class);
         forEach(judge, isWanted, (state, place) -> {
             counts.merge(state, 1, Integer::sum);
-            heads.computeIfAbsent(state, any -> new FirstFew<>(Place.ORDER, HEAD_LENGTH))
+            heads.computeIfAbsent(state, any -> new FirstFew<>(order, HEAD_LENGTH))
                     .offer(place);
         });
-        return new JobList(judge, isWanted, counts, heads);
+        return new JobList(judge, isWanted, order, counts, heads);
     }
 
     /** Returns the jobs in a state; all of them without one. */
     public JobList in(Optional<Job.State> state) {
-        return state.isEmpty() ? this : new JobList(judge, isWanted, Map.of(state.get(), count(state.get())), heads);
+        return state.isEmpty()
+                ? this
+                : new JobList(judge, isWanted, order, Map.of(state.get(), count(state.get())), heads);
     }
 
     public int size() {
@@ -74,7 +75,7 @@ public final class JobList {
         return counts.getOrDefault(state, 0);
     }
 
-    /** Returns a part of the list, in which problems come first, and then the latest pushes. */
+    /** Returns a part of the list. */
     public List<Job> page(long offset, long limit) {
         if (offset >= size()) {
             return List.of();
@@ -86,7 +87,7 @@ public final class JobList {
         }
         return following(last, (int) (left + limit)).stream()
                 .skip(left)
-                .map(place -> judge.describe(place.name))
+                .map(place -> judge.describe(place.name()))
                 .toList();
     }
 
@@ -95,13 +96,13 @@ public final class JobList {
             return counts.keySet().stream()
                     .flatMap(state -> Stream.ofNullable(heads.get(state)))
                     .flatMap(head -> head.sorted().stream())
-                    .sorted(Place.ORDER)
+                    .sorted(order)
                     .limit(most)
                     .toList();
         }
-        FirstFew<Place> first = new FirstFew<>(Place.ORDER, most);
+        FirstFew<Place> first = new FirstFew<>(order, most);
         forEach(judge, isWanted, (state, place) -> {
-            if (counts.containsKey(state) && (last.isEmpty() || Place.ORDER.compare(place, last.get()) > 0)) {
+            if (counts.containsKey(state) && (last.isEmpty() || order.compare(place, last.get()) > 0)) {
                 first.offer(place);
             }
         });
@@ -116,7 +117,8 @@ public final class JobList {
                                 return;
                             }
                             if (plainState != null) {
-                                action.accept(plainState, new Place(job, plainState.rank(), lastRunNanos));
+                                action.accept(
+                                        plainState, new Place(job, plainState.rank(), lastRunNanos, lastRunNanos));
                                 return;
                             }
                             Verdict verdict = judge.verdict(job);
@@ -129,7 +131,8 @@ public final class JobList {
                                                 state.rank(),
                                                 verdict.latestFailure()
                                                         .map(Fault::timeNanos)
-                                                        .orElseGet(verdict::lastRunNanos)));
+                                                        .orElseGet(verdict::lastRunNanos),
+                                                verdict.lastRunNanos()));
                             }
                         });
     }

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.query;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.JobOrder;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.TooMuchToMatchException;
@@ -13,12 +14,12 @@ import java.util.Optional;
  *
  * @param job name of the only job; empty for all
  */
-public record JobQuery(String job, Search search, Optional<Job.State> state, long offset, long limit) {
+public record JobQuery(String job, Search search, Optional<Job.State> state, JobOrder order, long offset, long limit) {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
 
     public static String[] parameters() {
-        return new String[] {"job", Search.PARAMETER, "state", "offset", "limit"};
+        return new String[] {"job", Search.PARAMETER, "state", "sort", "order", "offset", "limit"};
     }
 
     public static JobQuery of(Parameters parameters) throws InvalidParameterException {
@@ -26,14 +27,24 @@ public record JobQuery(String job, Search search, Optional<Job.State> state, lon
                 parameters.one("job").orElse(""),
                 Search.of(parameters),
                 parameters.word("state", Job.State.class),
+                orderOf(parameters),
                 parameters.number("offset", 0, Integer.MAX_VALUE).orElse(0),
                 parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT));
+    }
+
+    private static JobOrder orderOf(Parameters parameters) throws InvalidParameterException {
+        JobOrder.Sort sort = parameters.word("sort", JobOrder.Sort.class).orElse(JobOrder.Sort.STATE);
+        return parameters
+                .word("order", GroupOrder.Direction.class)
+                .map(direction -> new JobOrder(sort, direction == GroupOrder.Direction.DESC))
+                .orElse(JobOrder.of(sort));
     }
 
     /** Returns the selected jobs of all pages. */
     public JobList jobs(JobJudge judge) {
         try {
-            return JobList.of(judge, JobSearch.names(search, judge).and(name -> job.isEmpty() || job.equals(name)))
+            return JobList.of(
+                            judge, JobSearch.names(search, judge).and(name -> job.isEmpty() || job.equals(name)), order)
                     .in(state);
         } catch (TooMuchToMatchException | InvalidParameterException e) {
             throw RequestException.invalid(Search.PARAMETER, String.valueOf(e.getMessage()));

@@ -99,6 +99,8 @@ public final class JobsV2 {
         json.writeNumberProperty("group_count", job.groups());
         json.writeNumberProperty("failing_group_count", job.failingGroups());
         json.writeStringProperty("push_time", job.pushTimeNanos() == 0 ? null : times.format(job.pushTimeNanos()));
+        json.writeStringProperty(
+                "last_success_time", job.lastSuccess().map(times::format).orElse(null));
         json.writeName("schedule");
         job.expectation().ifPresentOrElse(expectation -> write(json, expectation, times), json::writeNull);
         json.writeName("last_failure");
@@ -122,6 +124,7 @@ public final class JobsV2 {
         json.writeEndArray();
         json.writeStringProperty("suggested_rule", job.suggestedRule().orElse(null));
         if (!job.checks().isEmpty()) {
+            writeTexts(json, "grouping_notes", job.groupingNotes());
             json.writeName("checks").writeStartArray();
             job.checks().forEach(check -> write(json, check, times));
             json.writeEndArray();
@@ -137,6 +140,8 @@ public final class JobsV2 {
         json.writeStringProperty("explanation", check.explanation());
         writeGroup(json.writeName("last_group"), check.lastGroup());
         json.writeStringProperty("push_time", check.lastRunNanos() == 0 ? null : times.format(check.lastRunNanos()));
+        json.writeStringProperty(
+                "last_success_time", check.lastSuccess().map(times::format).orElse(null));
         json.writeName("schedule");
         check.expectation().ifPresentOrElse(expectation -> write(json, expectation, times), json::writeNull);
         json.writeName("last_failure");

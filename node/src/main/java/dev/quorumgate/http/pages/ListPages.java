@@ -2,6 +2,7 @@ package dev.quorumgate.http.pages;
 
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.JobOrder;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.JobSearch;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The pages that list jobs, checks, groups, refused pushes, deletions and rules. */
 final class ListPages {
@@ -58,13 +60,15 @@ final class ListPages {
 
     /** Whether a request for the first page has a parameter that only the list of groups knows. */
     static boolean asksForGroups(Context ctx) {
-        return !given(ctx, "failing", "sort", "order", "cursor").isEmpty();
+        String sort = parameter(ctx, "sort", "");
+        return Stream.of(JobOrder.Sort.values()).noneMatch(each -> each.word().equals(sort))
+                && !given(ctx, "failing", "sort", "order", "cursor").isEmpty();
     }
 
     void jobs(Context ctx, Frame frame, PageData data)
             throws IOException, InvalidParameterException, TooMuchToMatchException {
-        JobQuery query = JobQuery.of(parameters(ctx, "state", "offset"));
-        JobList found = JobList.of(data.judge(), JobSearch.names(Search.of(search(ctx)), data.judge()));
+        JobQuery query = JobQuery.of(parameters(ctx, "state", "sort", "order", "offset"));
+        JobList found = JobList.of(data.judge(), JobSearch.names(Search.of(search(ctx)), data.judge()), query.order());
         JobsPage page = JobsPage.of(found, search(ctx), query, data);
         if (!PageAnswer.isKnown(ctx, frame, data, List.of(page))) {
             PageAnswer.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));

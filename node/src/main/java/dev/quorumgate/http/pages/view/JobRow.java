@@ -110,6 +110,25 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                     .orElse(Quantities.shortText(usual) + (isRunning ? " while it runs" : ""));
         }
 
+        /** Explains a deadline that is later than the due time plus the grace period; otherwise an empty text. */
+        public String graceExtension() {
+            Job.Expectation known = expectation.orElseThrow();
+            long allowance = isRegular() ? due().latest() - due().expected() : 0;
+            long forRun = known.grace()
+                    .map(grace -> due().overdue() - due().latest() - grace.toSeconds())
+                    .orElse(0L);
+            return plus(
+                            allowance,
+                            known.cron().isPresent() ? "for a clock change" : "for weekends and varying start times")
+                    + plus(forRun, "for a run that has started");
+        }
+
+        private static String plus(long seconds, String reason) {
+            return seconds < MINUTE
+                    ? ""
+                    : ", plus " + Quantities.shortText(Duration.ofMinutes(seconds / MINUTE)) + " " + reason;
+        }
+
         public String graceOrigin() {
             return expectation
                     .flatMap(Job.Expectation::graceOrigin)

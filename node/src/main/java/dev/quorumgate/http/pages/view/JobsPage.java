@@ -2,14 +2,17 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.JobOrder;
 import dev.quorumgate.gateway.query.JobQuery;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The first page: the jobs, with problems at the top.
+ * The first page: the jobs, by default with problems at the top.
  *
  * @param search as it was typed
  * @param state of the jobs that are listed; empty for all
@@ -18,6 +21,7 @@ import java.util.Optional;
 public record JobsPage(
         String search,
         Optional<Job.State> state,
+        JobOrder order,
         List<JobRow> rows,
         Paging paging,
         Map<Job.State, Integer> counts,
@@ -32,6 +36,7 @@ public record JobsPage(
         return new JobsPage(
                 search,
                 query.state(),
+                query.order(),
                 listed.page(paging.offset(), Paging.ROWS).stream()
                         .map(job -> JobRow.of(job, data))
                         .toList(),
@@ -45,11 +50,44 @@ public record JobsPage(
     }
 
     public String address() {
-        return Links.to("./", "q", search, "state", state.map(Job.State::word).orElse(""));
+        return link(state, order);
+    }
+
+    /** Returns the link to the jobs in another state; to all jobs without one. */
+    public String filteredBy(Optional<Job.State> next) {
+        return link(next, order);
+    }
+
+    /** Returns the link in a column heading, which reverses the order if the list is sorted by that column. */
+    public String sortedBy(JobOrder.Sort sort) {
+        return link(state, sort == order.sort() ? new JobOrder(sort, !order.isDescending()) : JobOrder.of(sort));
+    }
+
+    public String ariaSort(JobOrder.Sort sort) {
+        if (sort != order.sort()) {
+            return "none";
+        }
+        return order.isDescending() ? "descending" : "ascending";
     }
 
     /** The parameters that a new search keeps. */
     public Map<String, String> kept() {
-        return state.map(known -> Map.of("state", known.word())).orElse(Map.of());
+        return parameters(state, order);
+    }
+
+    private String link(Optional<Job.State> nextState, JobOrder nextOrder) {
+        List<String> pairs = new ArrayList<>(List.of("q", search));
+        parameters(nextState, nextOrder).forEach((name, value) -> pairs.addAll(List.of(name, value)));
+        return Links.to("./", pairs.toArray(String[]::new));
+    }
+
+    private static Map<String, String> parameters(Optional<Job.State> state, JobOrder order) {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        state.ifPresent(known -> parameters.put("state", known.word()));
+        if (!order.equals(JobOrder.PROBLEMS_FIRST)) {
+            parameters.put("sort", order.sort().word());
+            parameters.put("order", order.isDescending() ? "desc" : "asc");
+        }
+        return parameters;
     }
 }

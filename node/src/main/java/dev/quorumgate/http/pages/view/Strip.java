@@ -21,7 +21,7 @@ public record Strip(List<PastRun> runs) {
     private static final int BAR_MIN = 5;
     private static final int BAR_WITHOUT_DURATION = 12;
 
-    /** As many as a job has reports. Further rows would lack the reports between them. */
+    /** As many as a job has reports. */
     public static final int LOG_ROWS_MAX = 100;
 
     /**
@@ -47,12 +47,18 @@ public record Strip(List<PastRun> runs) {
     List<LogRow> log(List<PastRun> reports) {
         Stream<PastRun> reported = reports.stream().filter(report -> !isOverruled(report, reports));
         Stream<PastRun> unreported = runs.stream().filter(run -> hasNoReport(run, reports));
-        return Stream.concat(
+        List<LogRow> rows = Stream.concat(
                         missedSeries(reports).stream(),
                         Stream.concat(reported, unreported).map(LogRow::of))
                 .sorted(Comparator.comparing((LogRow row) -> row.run.time()).reversed())
-                .limit(LOG_ROWS_MAX)
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        // Successes give way first, because those of a large fleet would displace all its problems.
+        for (int i = rows.size() - 1; i >= LOG_ROWS_MAX / 2 && rows.size() > LOG_ROWS_MAX; i--) {
+            if (rows.get(i).run.result() == PastRun.Result.OK) {
+                rows.remove(i);
+            }
+        }
+        return rows.stream().limit(LOG_ROWS_MAX).toList();
     }
 
     /** A push with an old {@code last_success} has two reports: it was accepted, and its run has failed. */

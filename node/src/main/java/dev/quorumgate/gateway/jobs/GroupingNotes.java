@@ -1,0 +1,57 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.Label;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Tells users where automatic grouping has affected a job, and how to turn it off. */
+final class GroupingNotes {
+    private static final int NAME_LENGTH_MAX = 300;
+    private static final String SETTING =
+            "set run_labels to the labels that change from run to run, or to an empty list.";
+
+    private GroupingNotes() {}
+
+    /** Returns at most one sentence for each kind of effect, with one check as its example. */
+    static List<String> of(Verdict verdict) {
+        return Stream.of(downgraded(verdict), cleared(verdict), merged(verdict))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<String> merged(Verdict verdict) {
+        return verdict.checks().stream()
+                .filter(check -> check.check().exists() && check.check().hasContainers())
+                .filter(check -> check.check().firstRuns().size() > 1)
+                .findFirst()
+                .map(check -> "Automatic grouping has merged several groups into the check " + nameOf(check)
+                        + "; if they do different work, " + SETTING);
+    }
+
+    private static Optional<String> cleared(Verdict verdict) {
+        return verdict.checks().stream()
+                .filter(check -> check.policy().isAutomatic() && check.isOneOff() && verdict.isSuperseded(check))
+                .findFirst()
+                .map(check -> "Automatic grouping has cleared the failure of " + nameOf(check)
+                        + ", because it ran only once and two new groups have succeeded since; to keep such failures, "
+                        + SETTING);
+    }
+
+    private static Optional<String> downgraded(Verdict verdict) {
+        return verdict.missing().stream()
+                .filter(missed -> missed.latest().policy().isLearned())
+                .map(missed -> missed.checks().get(0))
+                .filter(check -> check.policy().isShared())
+                .findFirst()
+                .map(check -> nameOf(check) + " has missed the schedule of rule "
+                        + check.policy().plan().rule().orElseThrow()
+                        + ", but another group has met it, so the alert has the default severity info; for a normal alert, edit that rule and "
+                        + SETTING);
+    }
+
+    private static String nameOf(CheckRuns check) {
+        return Utf16.cut(Label.format(check.check().key().labels().labels()), NAME_LENGTH_MAX);
+    }
+}

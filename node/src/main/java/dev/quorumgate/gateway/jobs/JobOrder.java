@@ -1,0 +1,45 @@
+package dev.quorumgate.gateway.jobs;
+
+import java.util.Comparator;
+import java.util.Locale;
+
+/** The order of a job list. Ties are sorted by name, so the order is total. */
+public record JobOrder(Sort sort, boolean isDescending) {
+    public static final JobOrder PROBLEMS_FIRST = of(Sort.STATE);
+
+    /** The sort key. */
+    public enum Sort {
+        /** Problems first, then the latest failure or run. */
+        STATE,
+        NAME,
+        LAST_RUN;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * The sort values of a job.
+     *
+     * @param latestNanos the time of its failure, or else of its last run
+     */
+    record Place(String name, int rank, long latestNanos, long lastRunNanos) {}
+
+    /** Returns the order with the default direction for this key. */
+    public static JobOrder of(Sort sort) {
+        return new JobOrder(sort, sort == Sort.LAST_RUN);
+    }
+
+    Comparator<Place> comparator() {
+        Comparator<Place> ascending = switch (sort) {
+            case STATE ->
+                (one, other) -> one.rank != other.rank
+                        ? Integer.compare(one.rank, other.rank)
+                        : Long.compare(other.latestNanos, one.latestNanos);
+            case NAME -> Comparator.comparing(Place::name, String.CASE_INSENSITIVE_ORDER);
+            case LAST_RUN -> Comparator.comparingLong(Place::lastRunNanos);
+        };
+        return (isDescending ? ascending.reversed() : ascending).thenComparing(Place::name);
+    }
+}

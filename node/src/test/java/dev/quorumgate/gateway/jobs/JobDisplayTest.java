@@ -1,0 +1,139 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: the web UI and the API show what happened to a job, and where Quorumgate has guessed. */
+@Tag("slow")
+class JobDisplayTest {
+    private JobScene scene;
+
+    @BeforeEach
+    void start() throws IOException {
+        scene = new JobScene(TestServer.with());
+        scene.ago("999H");
+    }
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    @Test
+    void eachGuessIsNamedUntilRunLabelsIsSet() throws IOException {
+        String rule = "rules: [{match: '{}', expected_every: 1h, %s}]";
+        scene.server.rules(rule.formatted(""));
+        for (int hours = 12; hours >= 1; hours--) {
+            ping(hours, "shared/env/staging");
+            ping(hours, hours > 3 ? "shared/env/prod" : "merged/tenant/3f9a0c17be2" + hours);
+        }
+        ping(1, "cleared/port/5432/1");
+        ping(0, "cleared/port/5433");
+        ping(0, "cleared/port/5434");
+
+        assertThat(page("shared")).contains("has missed the schedule of rule 1", "severity info", "set run_labels");
+        assertThat(page("merged")).contains("has merged several groups", "set run_labels");
+        assertThat(page("cleared")).contains("has cleared the failure", "set run_labels");
+        scene.server.rules(rule.formatted("run_labels: []"));
+        assertThat(scene.states())
+                .containsExactlyInAnyOrder(
+                        "shared overdue", "merged overdue", "cleared failing, exit_code: exit code 1");
+        assertThat(scene.samples("quorumgate_job_problem")).noneMatch(alert -> alert.contains("info"));
+        assertThat(page("shared") + page("merged") + page("cleared")).doesNotContain("automatic grouping");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ping, 0", "ping, 2", "ping, 25", "fleet, 25", "build, 2", "push, 0", "push, 2", "rejected, 25"})
+    void theLastSuccessPrecedesTheFailures(String sender, int failures) throws IOException {
+        scene.server.rules("rules: [{match: '{}', failed_when: 'failed > 0'}]");
+        for (int hours = failures + 3; hours >= 0; hours--) {
+            int code = hours < failures ? 1 : 0;
+            switch (sender) {
+                case "push" -> scene.ago(hours + "H").put("/metrics/job/a", "failed " + code + "\n");
+                case "rejected" -> scene.ago(hours + "H").put("/metrics/job/a", code == 0 ? "m 1\n" : "m x\n");
+                case "build" -> ping(hours, "a/attempt/r" + hours + "/" + code);
+                default -> ping(hours, "a/instance/x/" + code);
+            }
+            if (sender.equals("fleet")) {
+                ping(hours, "a/instance/y");
+            }
+        }
+
+        Instant success = Instant.parse(scene.job("a").get("last_success_time").asText());
+        assertThat(Duration.between(success, Instant.now()).toHours()).isEqualTo(failures);
+        assertThat(page("a")).contains("Last success");
+    }
+
+    @Test
+    void theLogOfALargeFleetKeepsItsFailure() throws IOException {
+        ping(0, "a/instance/broken/1");
+        for (int host = 0; host < 120; host++) {
+            ping(0, "a/instance/h" + host);
+        }
+
+        assertThat(page("a")).contains("99 ok, 1 failed", "No successful run is recorded");
+    }
+
+    @Test
+    void aMissedRunWasDueInThePast() throws IOException {
+        ping(97, "a?expected_every=1d");
+
+        assertThat(scene.server.get("/").text()).containsPattern("class=\"next\"><time[^>]*>3.d ago");
+    }
+
+    @Test
+    void theGracePeriodExplainsALaterDeadline() throws IOException {
+        Instant monday = Instant.now()
+                .atZone(ZoneOffset.UTC)
+                .minusWeeks(1)
+                .with(DayOfWeek.MONDAY)
+                .withHour(3)
+                .toInstant();
+        for (int day = 0; day < 5; day++) {
+            scene.at(monday.plus(Duration.ofDays(day))).get("/ping/job/a");
+        }
+
+        assertThat(page("a")).containsPattern("3h, by default, plus (2d|4[89]h).* for weekends");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', c a B",
+        "sort=name, a B c",
+        "sort=name&order=desc, c B a",
+        "sort=last_run, a c B",
+        "sort=last_run&order=asc, B c a"
+    })
+    void theListCanBeSorted(String query, String names) throws IOException {
+        ping(3, "B");
+        ping(2, "c/1");
+        ping(1, "a");
+
+        assertThat(scene.get("jobs?" + query).get("jobs"))
+                .extracting(job -> job.get("job").asText())
+                .containsExactly(names.split(" ", -1));
+        assertThat(scene.server.get("/?" + query).text())
+                .containsSubsequence(names.replaceAll("\\w", "job?name=$0").split(" ", -1));
+    }
+
+    private void ping(int hoursAgo, String path) throws IOException {
+        assertThat(scene.ago(hoursAgo + "H").get("/ping/job/" + path).text()).isEqualTo("OK");
+    }
+
+    private String page(String job) throws IOException {
+        return scene.server.get("/job?name=" + job).text();
+    }
+}
