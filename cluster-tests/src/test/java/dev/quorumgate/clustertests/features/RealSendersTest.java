@@ -103,7 +103,7 @@ class RealSendersTest {
     }
 
     private static void backUpAndThenFail(TestRun run, Gateway gateway) throws Exception {
-        Borgmatic borgmatic = Borgmatic.create(run, gateway.url() + "/ping/job/borg");
+        Borgmatic borgmatic = Borgmatic.create(run, gateway.url() + "/ping/job/borg?expected_every=1d");
         Shell.Result good = borgmatic.backUp();
         assertThat(good.succeeded()).as(good.output()).isTrue();
         assertThat(results(job(jobs(gateway), "borg"))).containsExactly("ok");

@@ -18,6 +18,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
+import dev.quorumgate.clustertests.harness.shipped.Guide;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +26,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,6 +96,36 @@ class TeamAlertsTest {
         assertThat(curl("http://" + alertmanager + "/api/v2/alerts?silenced=false&filter=pushed_job%3Ddump"))
                 .contains("db-2", "db-3")
                 .doesNotContain("db-1");
+    }
+
+    @Test
+    void eachFirstRecipeNotifiesAfterAFailureAndAfterAMissedRun(TestRun run) throws Exception {
+        assumeTrue(Shell.has("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+        TestCluster cluster = run.cluster().nodes(1).start();
+        Gateway gateway = cluster.leader().gateway();
+        startPrometheus(run, cluster, startAlertmanager(run, startWebhook(run)));
+        Map<String, String> sources = Map.of(
+                "readme", Files.readString(Build.root().resolve("README.md")),
+                "guide", Guide.block("jobs.md", "Report a run with curl", "crontab"),
+                "page", gateway.get("/").text().replace("&#34;", "\""));
+        List<String> expected = new ArrayList<>();
+
+        for (Map.Entry<String, String> source : sources.entrySet()) {
+            String job = source.getKey();
+            String ping = source.getValue()
+                    .replaceFirst("(?s).*?(code=\\$\\?; curl.*?) \\|\\| true.*", "$1")
+                    .replaceFirst("http://[^/]+", gateway.url());
+            Shell.require(List.of("sh", "-c", "false; " + ping.replace("backup", job + "-fails")));
+            Shell.require(List.of(
+                    "sh",
+                    "-c",
+                    "true; " + ping.replace("backup", job + "-stops").replace("=1d", "=1s&grace=1s")));
+            expected.add("/operators The job " + job + "-fails is failing. exit code 1");
+            expected.add("/operators The job " + job + "-stops is overdue. a run was due at TIME");
+        }
+
+        Waiting.untilAsserted(
+                "the operators are notified", () -> assertThat(messages).containsOnlyKeys(expected));
     }
 
     @Test
