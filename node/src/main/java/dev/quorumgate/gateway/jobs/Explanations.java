@@ -27,7 +27,7 @@ record Explanations(Verdict verdict) {
     String of(CheckRuns check) {
         Optional<Expectation> expectation = verdict.expectationOf(check);
         return switch (verdict.stateOf(check)) {
-            case FAILING -> of(verdict.failureOf(check).orElseThrow(), check.policy());
+            case FAILING -> of(verdict.failureOf(check).orElseThrow());
             case OVERDUE ->
                 "A run was missed according to "
                         + scheduleOf(expectation.orElseThrow().latest()) + ". The check is overdue until "
@@ -40,8 +40,9 @@ record Explanations(Verdict verdict) {
                         : "The check has never run. It stays new until its first run is reported or becomes overdue.";
             case OK -> {
                 if (verdict.isSuperseded(check)) {
-                    yield (check.isOneOff() ? "The check's" : "A host's") + " only run failed, but two new "
-                            + successors(check.policy()) + " have succeeded since.";
+                    yield check.isOneOff()
+                            ? "The check's only run failed, but two new groups have succeeded since."
+                            : "A host's only run failed, but two new hosts have succeeded since.";
                 }
                 if (Failures.last(check).isPresent()) {
                     yield "The last run failed, but the check only becomes failing after "
@@ -59,7 +60,7 @@ record Explanations(Verdict verdict) {
         };
     }
 
-    private static String of(Failures.Failure failure, JobPolicy policy) {
+    private static String of(Failures.Failure failure) {
         String sentence = switch (failure.source()) {
             case PING ->
                 failure.fault().cause() == Fault.Cause.UNFINISHED
@@ -74,12 +75,7 @@ record Explanations(Verdict verdict) {
                 "The last_success timestamp is missing or too old. The check is failing until a push updates the timestamp";
             case REFUSAL -> "The last push was rejected. The check is failing until a push is accepted";
         };
-        return sentence
-                + (failure.isOneOff() ? ", or until two new " + successors(policy) + " succeed in later runs." : ".");
-    }
-
-    private static String successors(JobPolicy policy) {
-        return policy.isAutomatic() ? "groups" : "hosts";
+        return sentence + (failure.isOneOff() ? ", or until two new groups succeed in later runs." : ".");
     }
 
     private static String scheduleOf(CheckRuns check) {

@@ -41,12 +41,10 @@ final class Failures {
     /** The first report of a group or a host. */
     private record Arrival(GroupingKey key, long timeNanos) {
         /** The hosts of a new fleet are new too, but they arrive together. */
-        boolean isOfALaterRunThan(Arrival other, CheckRuns check) {
+        boolean isOfALaterRunThan(Arrival other, long gapNanos) {
             return timeNanos > other.timeNanos
-                    && (timeNanos - other.timeNanos >= check.gapNanos()
-                            || !check.policy()
-                                    .runNumber(key)
-                                    .equals(check.policy().runNumber(other.key)));
+                    && (timeNanos - other.timeNanos >= gapNanos
+                            || !KeyPatterns.runNumber(key).equals(KeyPatterns.runNumber(other.key)));
         }
     }
 
@@ -76,7 +74,7 @@ final class Failures {
             if (fault != null && (latest == null || fault.timeNanos() > latest.fault.timeNanos())) {
                 boolean isOneOff = hostOf(last, check).isEmpty()
                         ? check.isOneOff()
-                        : runs.size() == 1 && !check.policy().eachGroup();
+                        : runs.size() == 1 && check.policy().isAutomatic();
                 latest = counts(check, runs, isOneOff) ? new Failure(fault, last.source(), isOneOff) : latest;
             }
         }
@@ -91,15 +89,12 @@ final class Failures {
     private boolean counts(CheckRuns check, List<Report> runs, boolean isOneOff) {
         Report last = runs.get(runs.size() - 1);
         int inARow = failuresInARow(runs);
-        // With run_labels, only the host of an OTLP process can be a one-off, and only within its own check.
-        boolean isAutomatic = check.policy().isAutomatic();
-        List<CheckRuns> family = isAutomatic ? families.getOrDefault(check.family(), List.of()) : List.of(check);
+        List<CheckRuns> family = families.getOrDefault(check.family(), List.of());
         if (isOneOff && (family.size() > 1 || last.source() == Report.Source.PROCESS)) {
             Neighbours others = neighbours.computeIfAbsent(
-                    List.of(isAutomatic ? check.family() : check, last.source()),
-                    any -> neighbours(family, last.source(), check.policy()));
+                    List.of(check.family(), last.source()), any -> neighbours(family, last.source(), check.policy()));
             if (others.secondNewest
-                    .filter(good -> good.isOfALaterRunThan(new Arrival(last.key(), last.timeNanos()), check))
+                    .filter(good -> good.isOfALaterRunThan(new Arrival(last.key(), last.timeNanos()), check.gapNanos()))
                     .isPresent()) {
                 superseded.add(check);
                 return false;

@@ -100,7 +100,7 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
             return 0;
         }
         List<Run> runs = pings().ended().isEmpty() ? group.runs().processes().runs() : pings().ended();
-        if (runs.isEmpty() && pings().open().isEmpty()) {
+        if (facts.isCalm() || (runs.isEmpty() && pings().open().isEmpty())) {
             return group.lastRunNanos();
         }
         // The gauge outlasts the list of runs.

@@ -32,10 +32,10 @@ final class GroupingNotes {
 
     private static Optional<String> cleared(Verdict verdict) {
         return verdict.checks().stream()
-                .filter(check -> check.policy().isAutomatic() && check.isOneOff() && verdict.isSuperseded(check))
+                .filter(verdict::isSuperseded)
                 .findFirst()
                 .map(check -> "Automatic grouping has cleared the failure of " + nameOf(check)
-                        + ", because it ran only once and two new groups have succeeded since; to keep such failures, "
+                        + ", because that group or host ran only once and two new ones have succeeded since; to keep such failures, "
                         + SETTING);
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param groups number of stored groups; 0 if all pushes were refused, or if only a rule names the job
  * @param failingGroups number of failing checks
  * @param pushTimeNanos time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for never
- * @param lastSuccess that of the check that gives the job its state, or else the latest successful one of its runs
+ * @param lastSuccess that of the check that gives the job its state; for a failed one-off, that of the whole job
  * @param expectation empty if there are too few runs to judge, or if the job is not expected to run
  * @param failure the latest one of the failing groups
  * @param lastOutput the latest failed run that has output, also if the job has recovered since

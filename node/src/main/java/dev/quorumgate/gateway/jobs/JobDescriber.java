@@ -55,14 +55,8 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 (int) checks.stream()
                         .filter(check -> verdict.failureOf(check).isPresent())
                         .count(),
-                verdict.checks().stream()
-                        .filter(check -> seesAll || !check.check().has(GroupRuns.Presence.AWAITED))
-                        .mapToLong(CheckRuns::lastRunNanos)
-                        .max()
-                        .orElse(0),
-                decisive.flatMap(check ->
-                                lastSuccess(check, () -> verdict.checks().size() == 1 ? runs : runsOf(check)))
-                        .or(() -> Successes.lastAmong(runs)),
+                verdict.lastRunNanos(seesAll),
+                decisive.flatMap(check -> lastSuccessOfJob(check, runs)),
                 next,
                 silent(),
                 failure,
@@ -117,6 +111,14 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 reports(List.of(check)),
                 stated(check),
                 words.adviceFor(check));
+    }
+
+    /** The earlier runs of a one-off are other checks. */
+    private Optional<Instant> lastSuccessOfJob(CheckRuns decisive, List<PastRun> runs) {
+        boolean isOnlyCheck = verdict.checks().size() == 1;
+        boolean hasPredecessors = isOnlyCheck ? decisive.check().has(GroupRuns.Presence.AWAITED) : decisive.isOneOff();
+        return lastSuccess(decisive, () -> isOnlyCheck ? runs : runsOf(decisive))
+                .or(() -> hasPredecessors ? Successes.lastAmong(runs) : Optional.empty());
     }
 
     private Optional<Instant> lastSuccess(CheckRuns check, Supplier<List<PastRun>> runs) {

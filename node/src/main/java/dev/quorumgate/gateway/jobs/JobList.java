@@ -124,6 +124,8 @@ public final class JobList {
                             Verdict verdict = judge.verdict(job);
                             if (verdict.exists()) {
                                 Job.State state = verdict.state();
+                                long lastRun =
+                                        verdict.lastRunNanos(judge.reader().seesAllOf(job));
                                 action.accept(
                                         state,
                                         new Place(
@@ -131,8 +133,8 @@ public final class JobList {
                                                 state.rank(),
                                                 verdict.latestFailure()
                                                         .map(Fault::timeNanos)
-                                                        .orElseGet(verdict::lastRunNanos),
-                                                verdict.lastRunNanos()));
+                                                        .orElse(lastRun),
+                                                lastRun));
                             }
                         });
     }

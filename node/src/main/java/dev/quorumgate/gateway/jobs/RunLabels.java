@@ -17,8 +17,11 @@ final class RunLabels {
     /** Each list costs time for each group. Further ones apply only to the groups that state them. */
     private static final int LISTS_MAX = 8;
 
-    /** The addresses for each list of run labels. */
-    private final Map<List<String>, Set<CheckKey>> addresses = new LinkedHashMap<>();
+    /** The addresses for each list of run labels, with the time of the latest ping that stated it. */
+    private final Map<List<String>, Map<CheckKey, Long>> addresses = new LinkedHashMap<>();
+
+    /** For each address whose list a ping has replaced, the new list. */
+    private final Map<CheckKey, List<String>> replacements = new HashMap<>();
 
     private final Map<Long, CheckKey> byHash = new HashMap<>();
 
@@ -34,21 +37,30 @@ final class RunLabels {
         }
         // The order matters only if one list can replace another.
         for (GroupRuns each : lists.size() > 1 ? Check.stating(stating) : stating) {
-            state(each.key(), each.facts(), each.facts().stated().runLabels().orElseThrow());
+            state(each);
         }
     }
 
     /** A ping replaces the run labels of the check that it has belonged to. */
-    private void state(GroupingKey key, GroupFacts facts, List<String> names) {
-        if (addresses.size() == 1 && addresses.containsKey(names)) {
-            addresses.get(names).add(without(key, facts, names));
-            return;
-        }
-        addresses.forEach((earlier, keys) -> keys.remove(without(key, facts, earlier)));
-        addresses.values().removeIf(Set::isEmpty);
+    private void state(GroupRuns group) {
+        List<String> names = group.facts().stated().runLabels().orElseThrow();
+        addresses.forEach((earlier, keys) -> {
+            if (!earlier.equals(names)) {
+                CheckKey address = without(group.key(), group.facts(), earlier);
+                if (keys.remove(address) != null) {
+                    replacements.put(address, names);
+                }
+            }
+        });
+        addresses.values().removeIf(Map::isEmpty);
         if (!names.equals(JobSettings.DEFAULT_RUN_LABELS)
                 && (addresses.size() < LISTS_MAX || addresses.containsKey(names))) {
-            addresses.computeIfAbsent(names, any -> new HashSet<>()).add(without(key, facts, names));
+            addresses
+                    .computeIfAbsent(names, any -> new HashMap<>())
+                    .merge(
+                            without(group.key(), group.facts(), names),
+                            group.group().runs().stated().orElseThrow().latestNanos(),
+                            Math::max);
         }
     }
 
@@ -76,20 +88,33 @@ final class RunLabels {
         return byAddress;
     }
 
+    /** If several lists cover a group, the latest wins. So a completed list merges the checks of an incomplete one. */
     CheckKey addressOf(GroupingKey key, GroupFacts facts) {
         JobPolicy policy = facts.policy();
-        if (!policy.eachGroup() && policy.ofRules().runLabels().isEmpty()) {
-            for (Map.Entry<List<String>, Set<CheckKey>> each : addresses.entrySet()) {
-                CheckKey address = without(key, facts, each.getKey());
-                if (each.getValue().contains(address)) {
-                    return address;
-                }
-            }
-            if (policy.runLabels().isPresent() && addresses.size() < LISTS_MAX) {
-                return CheckKey.of(key, JobPolicy.NONE); // a later ping has withdrawn them
+        if (policy.eachGroup() || policy.ofRules().runLabels().isPresent()) {
+            return ownAddress(key, facts);
+        }
+        CheckKey latest = null;
+        long latestNanos = -1;
+        for (Map.Entry<List<String>, Map<CheckKey, Long>> each : addresses.entrySet()) {
+            CheckKey address = without(key, facts, each.getKey());
+            long statedNanos = each.getValue().getOrDefault(address, -1L);
+            if (statedNanos > latestNanos) {
+                latest = address;
+                latestNanos = statedNanos;
             }
         }
-        return ownAddress(key, facts);
+        if (latest != null) {
+            return latest;
+        }
+        CheckKey own = ownAddress(key, facts);
+        List<String> names = policy.isAutomatic() ? null : replacements.get(own);
+        if (names == null) {
+            return own;
+        }
+        return names.equals(JobSettings.DEFAULT_RUN_LABELS)
+                ? CheckKey.of(key, JobPolicy.NONE)
+                : CheckKey.without(key, names);
     }
 
     private CheckKey without(GroupingKey key, GroupFacts facts, List<String> names) {

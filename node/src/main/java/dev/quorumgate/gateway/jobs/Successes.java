@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Finds the last success of a check. Successful pushes leave no record of their own, so it can be unknown. */
 final class Successes {
@@ -11,14 +12,24 @@ final class Successes {
 
     /** @param runs the check's latest runs; an empty list if successful ones may be missing from them */
     static Optional<Instant> lastOf(CheckRuns check, Supplier<List<PastRun>> runs) {
-        boolean needsRuns =
-                !check.isCalm() && check.check().latest().facts().lastSuccess().isEmpty();
-        return lastAmong(needsRuns ? runs.get() : List.of())
-                .or(() -> check.check().groups().stream()
-                        .map(GroupRuns::lastSuccessNanos)
-                        .filter(nanos -> nanos > 0)
-                        .max(Long::compare)
-                        .map(nanos -> Instant.ofEpochSecond(0, nanos)));
+        Stream<Long> ofGroups = check.check().groups().stream().map(GroupRuns::lastSuccessNanos);
+        if (check.isCalm() || check.check().latest().facts().lastSuccess().isPresent()) {
+            return latest(ofGroups);
+        }
+        List<Report> pings = check.reports().stream()
+                .filter(report -> report.source() == Report.Source.PING)
+                .toList();
+        List<Report> pingedRuns = Report.runs(pings, check.policy());
+        if (pingedRuns.isEmpty() || !pingedRuns.get(pingedRuns.size() - 1).isFailure()) {
+            return lastAmong(runs.get()).or(() -> latest(ofGroups));
+        }
+        // Neither a push nor a successful shard within a failed run is a success.
+        return latest(pingedRuns.stream().filter(run -> !run.isFailure()).map(Report::timeNanos))
+                .or(() -> latest(ofGroups.filter(nanos -> nanos < pings.get(0).beginNanos())));
+    }
+
+    private static Optional<Instant> latest(Stream<Long> times) {
+        return times.filter(nanos -> nanos > 0).max(Long::compare).map(nanos -> Instant.ofEpochSecond(0, nanos));
     }
 
     static Optional<Instant> lastAmong(List<PastRun> runs) {

@@ -116,7 +116,16 @@ final class Verdict {
     }
 
     long lastRunNanos() {
-        return checks.stream().mapToLong(CheckRuns::lastRunNanos).max().orElse(0);
+        return lastRunNanos(/* seesAll= */ true);
+    }
+
+    /** @param seesAll whether the client may see all groups, from which an awaited check takes its last run */
+    long lastRunNanos(boolean seesAll) {
+        return checks.stream()
+                .filter(check -> seesAll || !check.check().has(GroupRuns.Presence.AWAITED))
+                .mapToLong(CheckRuns::lastRunNanos)
+                .max()
+                .orElse(0);
     }
 
     Optional<Failures.Failure> failureOf(CheckRuns check) {

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * {@code ?expected_every=1d/fail?create=1}. Any other question mark is text, for example in a message or a cron field.
  */
 final class PingQuery {
-    /** The values of these parameters never contain a query. */
+    /** The values of these parameters never contain a query. A run ID may be the URL of a build. */
     private static final Pattern SETTING = Pattern.compile(
-            "(create|grace|max_duration|expected_every|fail_after|run_labels|timezone|schedule|host|ping)=");
+            "(create|grace|max_duration|expected_every|fail_after|run_labels|timezone|schedule|host|ping)=|rid=(?!http)");
 
     private static final Pattern ANY_QUERY = Pattern.compile("\\?(?=\\w++=)");
 

@@ -8,6 +8,7 @@ import dev.quorumgate.state.rules.Permissions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,6 +156,44 @@ class ChecksTest {
 
         server.rules("rules: [{match: '{}', expected_every: 1h, run_labels: []}]");
         assertThat(scene.states()).containsExactly("a overdue");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 4", "pod, 4", "'', 250", "pod, 250"})
+    void completingTheListMergesTheChecksOfOldRuns(String incomplete, int runs) throws IOException {
+        for (int run = runs; run > 0; run--) {
+            ping(run + "H", "/pod/p" + run + "/build/" + run + "/0?expected_every=1h&run_labels=" + incomplete);
+        }
+        assertThat(scene.states()).containsExactly("a overdue");
+
+        ping("1M", "/pod/p0/build/0/0?expected_every=1h&run_labels=pod,build");
+
+        assertThat(job().checkCount()).isOne();
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void shorteningTheListDoesNotBringBackWildcards() throws IOException {
+        ping("3M", "/tenant/3f9a0c17be21/1?run_labels=tenant");
+        ping("2M", "/tenant/3f9a0c17be22?run_labels=tenant");
+        ping("1M", "/tenant/3f9a0c17be23?run_labels=");
+
+        assertThat(job().checkCount()).isEqualTo(3);
+        assertThat(job().state()).isEqualTo(Job.State.FAILING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', OK", "run_labels: [], FAILING", "run_labels: [host_name], OK"})
+    void newOtlpHostsClearAFailureUnlessRunLabelsOmitsTheHost(String setting, Job.State state) throws IOException {
+        server.rules("rules: [{match: '{}', expected_every: 1d, failed_when: 'ok == 0', " + setting + "}]");
+        for (int host = 0; host < 3; host++) {
+            scene.export(
+                    "service.name=a host.name=db-" + host,
+                    Instant.now().minus(Duration.ofHours(50 - 24L * host)),
+                    host);
+        }
+
+        assertThat(job().state()).isEqualTo(state);
     }
 
     @Test

@@ -72,9 +72,28 @@ class JobDisplayTest {
             }
         }
 
-        Instant success = Instant.parse(scene.job("a").get("last_success_time").asText());
-        assertThat(Duration.between(success, Instant.now()).toHours()).isEqualTo(failures);
+        assertThat(hoursSinceSuccess()).isEqualTo(failures);
         assertThat(page("a")).contains("Last success");
+    }
+
+    @Test
+    void aPushIsASuccessUnlessItsRunFails() throws IOException {
+        ping(30, "a?expected_every=1d");
+        scene.ago("3H").put("/metrics/job/a", "m 1\n");
+        assertThat(hoursSinceSuccess()).isEqualTo(3);
+
+        ping(1, "a/1");
+        assertThat(hoursSinceSuccess()).isEqualTo(30);
+    }
+
+    @Test
+    void aSuccessfulShardOfAFailedRunIsNoSuccess() throws IOException {
+        ping(3, "a/shard/x/start?run_labels=shard");
+        ping(3, "a/shard/y/start?run_labels=shard");
+        ping(2, "a/shard/x/1");
+        ping(1, "a/shard/y/0");
+
+        assertThat(page("a")).contains("No successful run is recorded");
     }
 
     @Test
@@ -131,6 +150,12 @@ class JobDisplayTest {
 
     private void ping(int hoursAgo, String path) throws IOException {
         assertThat(scene.ago(hoursAgo + "H").get("/ping/job/" + path).text()).isEqualTo("OK");
+    }
+
+    private long hoursSinceSuccess() throws IOException {
+        return Duration.between(
+                        Instant.parse(scene.job("a").get("last_success_time").asText()), Instant.now())
+                .toHours();
     }
 
     private String page(String job) throws IOException {

@@ -257,7 +257,7 @@ class OpenApiTest extends SharedServer {
                 + " {match: '{job=\"nightly\"}', schedule: '0 3 * * *'}]");
         assertThat(ask("GET", "/jobs", "", "", 200).findValuesAsText("cron")).containsExactly("0 3 * * *");
         server.rules("rules: []");
-        ask("GET", "/jobs", "?job=often&search=often&state=overdue&offset=0&limit=1", "", 200);
+        ask("GET", "/jobs", "?job=often&search=often&state=overdue&sort=name&order=desc&offset=0&limit=1", "", 200);
         ask("GET", "/jobs", "?state=late", "", 400);
         ask("GET", "/refused-pushes", "?job=broken", "", 200);
         ask("GET", "/refused-pushes", "?unknown=1", "", 400);
