@@ -14,7 +14,7 @@
 <div class="capped" data-key="table">
 <table class="list lines checks">
 <caption class="unseen">Checks</caption>
-<thead><tr><th scope="col" class="who">Address</th>@template.runheads()@if(hasSeveral)<th class="end"><span class="unseen">Actions</span></th>@endif</tr></thead>
+<thead><tr><th scope="col" class="who">Check</th>@template.runheads()@if(hasSeveral)<th class="end"><span class="unseen">Actions</span></th>@endif</tr></thead>
 <tbody>
 @for(var row : page.checks())
 !{var check = row.check();}

@@ -32,7 +32,7 @@
 </div>
 @endif
 @for(var note : job.groupingNotes())
-<p class="note grouping" data-key="${note}">${note} <a href="docs?page=docs/automatic-grouping.md">About automatic grouping</a></p>
+<p class="note grouping" data-key="${note}">${note} <a href="docs?page=docs/jobs.md#name-the-check">How checks are named</a></p>
 @endfor
 @for(var warned : job.warnings())
 <p class="notice warning" data-key="${warned.warning().kind()}"><strong>Warning,</strong> @template.time(frame = frame, time = Format.instant(warned.timeNanos())): ${warned.warning().text()}.</p>

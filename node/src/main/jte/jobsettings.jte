@@ -26,7 +26,7 @@
 <h2>Report a run</h2>
 @if(ping.isPresent())
 @template.copyable(base = frame.base(), text = ping.get(), what = "the command that reports a run")
-<p class="note">Put this line right after the job's command.@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the run's ID or date, shown as * in the check's labels.@endif@if(ping.get().contains("%")) In a crontab, <code>%</code> is a special character, so put the line in a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
+<p class="note">Put this line right after the job's command.@if(subject.check().description().isEmpty() && next.expectation().flatMap(known -> known.rule()).isEmpty()) To be notified of missed runs, add the job's interval to the URL, as in <code>?expected_every=1d</code>.@endif@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the run's ID or date, shown as * in the check's labels.@endif@if(ping.get().contains("%")) In a crontab, <code>%</code> is a special character, so put the line in a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
 @template.credentials(frame = frame)
 @else
 <p class="note">This check cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>

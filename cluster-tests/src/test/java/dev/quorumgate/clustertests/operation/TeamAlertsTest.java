@@ -233,6 +233,7 @@ class TeamAlertsTest {
         Files.writeString(folder.resolve("alerts.yml"), fastAlerts());
         Path configuration = Files.writeString(folder.resolve("prometheus.yml"), """
     global: {scrape_interval: 2s, evaluation_interval: 2s}
+    rule_files: [alerts.yml]
     %s
     scrape_configs:
       - {job_name: quorumgate, honor_labels: true, params: {'collect[]': [node]}, static_configs: [{targets: %s}]}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells users where automatic grouping has affected a job, and how to turn it off. */
+/** Tells users where automatic grouping has affected a job, or where its {@code run_labels} may be incomplete. */
 final class GroupingNotes {
     private static final int NAME_LENGTH_MAX = 300;
     private static final String SETTING =
@@ -16,7 +16,7 @@ final class GroupingNotes {
 
     /** Returns at most one sentence for each kind of effect, with one check as its example. */
     static List<String> of(Verdict verdict) {
-        return Stream.of(downgraded(verdict), cleared(verdict), merged(verdict))
+        return Stream.of(downgraded(verdict), cleared(verdict), excused(verdict), merged(verdict), incomplete(verdict))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -49,6 +49,30 @@ final class GroupingNotes {
                         + check.policy().plan().rule().orElseThrow()
                         + ", but another group has met it, so the alert has the default severity info; for a normal alert, edit that rule and "
                         + SETTING);
+    }
+
+    private static Optional<String> excused(Verdict verdict) {
+        return verdict.checks().stream()
+                .filter(check -> check.policy().origin() == Job.Origin.PING
+                        && verdict.stateOf(check) == Job.State.OK
+                        && check.isOneOff())
+                .filter(check ->
+                        Expectation.missed(List.of(check), verdict.now()).isPresent())
+                .findFirst()
+                .map(check -> "Automatic grouping no longer expects " + nameOf(check)
+                        + ", because it ran only once and new groups have run since; to monitor each host, " + SETTING);
+    }
+
+    private static Optional<String> incomplete(Verdict verdict) {
+        return verdict.missing().stream()
+                .map(Expectation::latest)
+                .filter(check -> !check.policy().isAutomatic()
+                        && check.lastRunNanos() != 0
+                        && check.age().toNanos() < check.gapNanos())
+                .skip(1)
+                .findFirst()
+                .map(check -> "Several overdue checks ran only once, such as " + nameOf(check)
+                        + "; if one of these labels changes from run to run, add it to run_labels.");
     }
 
     private static String nameOf(CheckRuns check) {

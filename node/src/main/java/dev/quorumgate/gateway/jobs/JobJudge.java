@@ -17,6 +17,9 @@ public final class JobJudge {
     /** {@link #page} can list at least this many checks of a job. */
     public static final int PAGED_MAX = 5000;
 
+    /** Describing thousands of checks takes megabytes, which a nearly full heap has only once. */
+    private static final Object ONE_JOB_AT_A_TIME = new Object();
+
     private final Groups view;
     private final JobReader reader;
     private final Instant now;
@@ -42,11 +45,13 @@ public final class JobJudge {
     }
 
     private Optional<Job> job(String name, int checksMax, BiPredicate<Integer, GroupingKey> wanted) {
-        return name.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Verdict(reader.read(name, checksMax, /* withAllGone= */ false), now))
-                        .filter(Verdict::exists)
-                        .map(verdict -> describer(verdict).job(wanted));
+        synchronized (ONE_JOB_AT_A_TIME) {
+            return name.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Verdict(reader.read(name, checksMax, /* withAllGone= */ false), now))
+                            .filter(Verdict::exists)
+                            .map(verdict -> describer(verdict).job(wanted));
+        }
     }
 
     /** Returns the keys to retire for a job, or for the check with this address. */

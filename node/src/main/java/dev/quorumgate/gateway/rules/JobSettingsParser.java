@@ -64,7 +64,7 @@ public final class JobSettingsParser {
                         "run_labels",
                         JobSettingsParser::runLabels,
                         "up to " + RUN_LABELS_MAX
-                                + " grouping labels other than job, such as instance,build, or none"));
+                                + " grouping labels other than job, such as instance,build, an empty value if no label changes, or none for automatic grouping"));
     }
 
     private static Optional<List<String>> runLabels(String text) {

@@ -52,7 +52,7 @@ class JobDisplayTest {
                 .containsExactlyInAnyOrder(
                         "shared overdue", "merged overdue", "cleared failing, exit_code: exit code 1");
         assertThat(scene.samples("quorumgate_job_problem")).noneMatch(alert -> alert.contains("info"));
-        assertThat(page("shared") + page("merged") + page("cleared")).doesNotContain("automatic grouping");
+        assertThat(page("shared") + page("merged") + page("cleared")).doesNotContain("set run_labels");
     }
 
     @ParameterizedTest
@@ -94,6 +94,16 @@ class JobDisplayTest {
         ping(1, "a/shard/y/0");
 
         assertThat(page("a")).contains("No successful run is recorded");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', no longer expects", "&run_labels=, add it to run_labels"})
+    void checksThatRanOnceAreExplained(String setting, String note) throws IOException {
+        for (int hours = 6; hours >= 0; hours -= 2) {
+            ping(hours, "a/instance/h" + hours + "?expected_every=1h" + setting);
+        }
+
+        assertThat(page("a")).contains(note);
     }
 
     @Test
