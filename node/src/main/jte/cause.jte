@@ -1,4 +1,4 @@
-@import dev.quorumgate.gateway.jobs.Fault
+@import dev.quorumgate.gateway.jobs.model.Fault
 @import dev.quorumgate.http.pages.view.Format
 @import dev.quorumgate.http.pages.view.Frame
 @import dev.quorumgate.http.pages.view.GroupRow

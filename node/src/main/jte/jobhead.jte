@@ -1,4 +1,4 @@
-@import dev.quorumgate.gateway.jobs.JobOrder
+@import dev.quorumgate.gateway.jobs.model.JobOrder
 @import dev.quorumgate.http.pages.view.JobsPage
 @param String title
 @param String style

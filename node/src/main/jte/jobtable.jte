@@ -1,7 +1,7 @@
 @import dev.quorumgate.http.pages.view.Frame
 @import dev.quorumgate.http.pages.view.JobRow
 @import java.util.List
-@import dev.quorumgate.gateway.jobs.JobOrder
+@import dev.quorumgate.gateway.jobs.model.JobOrder
 @import dev.quorumgate.http.pages.view.JobsPage
 @param Frame frame
 @param List<JobRow> rows

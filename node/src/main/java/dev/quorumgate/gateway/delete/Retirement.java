@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.delete;
 
-import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;

@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;

@@ -2,6 +2,8 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.gateway.address.RuleText;
+import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.IntervalSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.format.NameRules;

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.gateway.jobs.model.Fault;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.JobSettings;

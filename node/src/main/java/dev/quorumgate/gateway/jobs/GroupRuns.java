@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.model.Fault;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Processes;

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.Label;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,10 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
-import dev.quorumgate.gateway.jobs.JobOrder.Place;
+import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
+import dev.quorumgate.gateway.jobs.model.JobOrder.Place;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;

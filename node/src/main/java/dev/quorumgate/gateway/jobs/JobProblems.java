@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.view.Groups;

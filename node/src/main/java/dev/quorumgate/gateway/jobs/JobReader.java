@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreeCursor;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.model.Fault;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Duration;
 import java.util.ArrayList;

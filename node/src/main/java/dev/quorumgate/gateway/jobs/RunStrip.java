@@ -1,5 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.metrics.model.GroupingKey;

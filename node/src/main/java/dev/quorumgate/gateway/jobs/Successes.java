@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.quorumgate.http.pages;
 
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.JobOrder;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.JobSearch;

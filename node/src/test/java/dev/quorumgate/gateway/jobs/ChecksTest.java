@@ -2,6 +2,9 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.rules.Permissions;

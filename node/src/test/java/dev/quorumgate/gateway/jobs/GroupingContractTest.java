@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.gateway.jobs.model.Job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package dev.quorumgate.http.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.gateway.rules.LostSettings;
 import dev.quorumgate.gateway.rules.RuleWarnings;

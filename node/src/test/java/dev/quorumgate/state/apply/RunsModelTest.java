@@ -2,11 +2,11 @@ package dev.quorumgate.state.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
-import dev.quorumgate.gateway.jobs.PastRun;
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;

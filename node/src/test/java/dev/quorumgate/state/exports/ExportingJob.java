@@ -3,9 +3,9 @@ package dev.quorumgate.state.exports;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 
-import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.apply.TestRules;

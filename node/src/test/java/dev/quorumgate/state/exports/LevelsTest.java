@@ -13,7 +13,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.rules.LevelRecounter;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.model.Fault;
 import dev.quorumgate.gateway.query.GroupSize;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.model.Fault;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.NameRules;

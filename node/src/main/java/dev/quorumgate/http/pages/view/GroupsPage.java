@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobSearch;

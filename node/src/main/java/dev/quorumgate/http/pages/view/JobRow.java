@@ -1,9 +1,9 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.common.text.Quantities;
-import dev.quorumgate.gateway.jobs.Fault;
-import dev.quorumgate.gateway.jobs.Job;
-import dev.quorumgate.gateway.jobs.PastRun;
+import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;

@@ -1,8 +1,8 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.JobOrder;
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.query.JobQuery;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.PastRun;
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.Runs;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.model;
 
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.text.Utf16;
@@ -41,14 +41,14 @@ public record Fault(
         return new Fault(Cause.REFUSED, key, failure.timeNanos(), failure.reason(), failure.source(), "", "");
     }
 
-    static Fault of(GroupingKey key, Run failed, String output) {
+    public static Fault of(GroupingKey key, Run failed, String output) {
         Cause cause = failed.isPing()
                 ? Cause.EXIT_CODE
                 : failed.kind() == Run.Kind.CONDITION_MET || failed.isOfProcess() ? Cause.CONDITION : Cause.REFUSED;
         return new Fault(cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output, failed.host());
     }
 
-    static Fault of(GroupingKey key, FailureCondition.Match match, long pushedAtNanos) {
+    public static Fault of(GroupingKey key, FailureCondition.Match match, long pushedAtNanos) {
         List<Label> own = match.labels().stream()
                 .filter(label -> !key.has(label.name()) && !label.value().isEmpty())
                 .toList();
@@ -64,11 +64,11 @@ public record Fault(
                 "");
     }
 
-    static Fault ofGauge(Group group, String reason) {
+    public static Fault ofGauge(Group group, String reason) {
         return new Fault(Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + " (last_success)", "", "", "");
     }
 
-    static Fault unfinished(GroupingKey key, Pings.Start start, Duration limit, String log) {
+    public static Fault unfinished(GroupingKey key, Pings.Start start, Duration limit, String log) {
         return new Fault(
                 Cause.UNFINISHED,
                 key,
@@ -100,7 +100,7 @@ public record Fault(
     }
 
     /** Returns the later of two faults; the first one if they are simultaneous. */
-    static Fault later(@Nullable Fault one, Fault other) {
+    public static Fault later(@Nullable Fault one, Fault other) {
         return one != null && one.timeNanos >= other.timeNanos ? one : other;
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.model;
 
 import dev.quorumgate.gateway.address.RuleText;
 import dev.quorumgate.gateway.schedule.CronSchedule;
@@ -31,7 +31,7 @@ import java.util.Optional;
  * @param reports the latest results of single groups, the newest one first; empty in a list of jobs
  * @param description what the job says about itself, whether a rule overrides it or not; the latest of its checks
  * @param explanation why it has its state, and what will end it
- * @param groupingNotes see {@link GroupingNotes}; empty in a list of jobs
+ * @param groupingNotes where automatic grouping has affected the job; empty in a list of jobs
  * @param checks the requested ones, with problems first; empty in a list of jobs
  */
 public record Job(
@@ -122,7 +122,7 @@ public record Job(
         }
 
         /** Returns the place in a list, which has problems first. */
-        int rank() {
+        public int rank() {
             return rank;
         }
 

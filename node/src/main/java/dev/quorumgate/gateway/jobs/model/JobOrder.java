@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.model;
 
 import java.util.Comparator;
 import java.util.Locale;
@@ -24,14 +24,14 @@ public record JobOrder(Sort sort, boolean isDescending) {
      *
      * @param latestNanos the time of its failure, or else of its last run
      */
-    record Place(String name, int rank, long latestNanos, long lastRunNanos) {}
+    public record Place(String name, int rank, long latestNanos, long lastRunNanos) {}
 
     /** Returns the order with the default direction for this key. */
     public static JobOrder of(Sort sort) {
         return new JobOrder(sort, sort == Sort.LAST_RUN);
     }
 
-    Comparator<Place> comparator() {
+    public Comparator<Place> comparator() {
         Comparator<Place> ascending = switch (sort) {
             case STATE ->
                 (one, other) -> one.rank != other.rank

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.model;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Duration;
@@ -24,7 +24,7 @@ public record PastRun(
         Optional<GroupingKey> group,
         String host,
         String output) {
-    static PastRun missed(Instant time, String reason, Optional<GroupingKey> group) {
+    public static PastRun missed(Instant time, String reason, Optional<GroupingKey> group) {
         return new PastRun(Result.MISSED, time, Optional.empty(), reason, group, "", "");
     }
 
