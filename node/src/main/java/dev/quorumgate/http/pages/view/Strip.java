@@ -52,7 +52,7 @@ public record Strip(List<PastRun> runs) {
                         Stream.concat(reported, unreported).map(LogRow::of))
                 .sorted(Comparator.comparing((LogRow row) -> row.run.time()).reversed())
                 .collect(Collectors.toCollection(ArrayList::new));
-        // Successes give way first, because those of a large fleet would displace all its problems.
+        // Successes are dropped first, because those of a large fleet would displace all its problems.
         for (int i = rows.size() - 1; i >= LOG_ROWS_MAX / 2 && rows.size() > LOG_ROWS_MAX; i--) {
             if (rows.get(i).run.result() == PastRun.Result.OK) {
                 rows.remove(i);
