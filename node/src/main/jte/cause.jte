@@ -14,4 +14,4 @@
 !{var isBrief = fault.timeNanos() == knownNanos;}
 !{var failure = GroupRow.Failure.of(fault);}
 !{var where = JobRow.where(fault.host(), Optional.of(fault.key()), known);}
-@if(!where.isEmpty())<span class="where">${where}:</span> @endif<span class="bad">${Format.cut(failure.reason(), 300)}</span> <span class="muted">@if(!isBrief)· ${failure.title()} @template.time(frame = frame, time = failure.time())@endif@if(!isBrief && !failure.source().isEmpty()) from ${failure.source()}@endif</span>
+@if(!where.isEmpty())${where}: @endif<span class="bad">${Format.cut(failure.reason(), 300)}</span> <span class="muted">@if(!isBrief)· ${failure.title()} @template.time(frame = frame, time = failure.time())@endif@if(!isBrief && !failure.source().isEmpty()) from ${failure.source()}@endif</span>

@@ -83,25 +83,31 @@ public final class EveryRead {
 
     /** Reads the query API and the web pages, each with three clients. The job has a group without other labels. */
     void apiAndPages(String job) throws Exception {
+        inParallel(
+                3,
+                List.of(
+                        "/api/v1/metrics",
+                        "/api/v2/groups?sort=size&limit=1000",
+                        "/api/v2/groups?search=nowhere",
+                        "/api/v2/groups?search=instance%3D~host.*",
+                        "/api/v2/groups/job/" + job + "?metrics=true",
+                        "/api/v2/jobs?offset=30000",
+                        "/api/v2/trash",
+                        "/api/v2/status",
+                        "/",
+                        "/?q=o",
+                        "/job?name=" + job,
+                        "/groups?sort=size",
+                        "/groups?q=o",
+                        "/group?job=" + job,
+                        "/group.txt?job=" + job,
+                        "/status"));
+    }
+
+    void inParallel(int clients, List<String> paths) throws Exception {
         List<Callable<Long>> reads = new ArrayList<>();
-        for (String path : List.of(
-                "/api/v1/metrics",
-                "/api/v2/groups?sort=size&limit=1000",
-                "/api/v2/groups?search=nowhere",
-                "/api/v2/groups?search=instance%3D~host.*",
-                "/api/v2/groups/job/" + job + "?metrics=true",
-                "/api/v2/jobs?offset=30000",
-                "/api/v2/trash",
-                "/api/v2/status",
-                "/",
-                "/?q=o",
-                "/job?name=" + job,
-                "/groups?sort=size",
-                "/groups?q=o",
-                "/group?job=" + job,
-                "/group.txt?job=" + job,
-                "/status")) {
-            reads.addAll(Collections.nCopies(3, () -> checksum(open(path, "*/*", "identity"))));
+        for (String path : paths) {
+            reads.addAll(Collections.nCopies(clients, () -> checksum(open(path, "*/*", "identity"))));
         }
         atOnce(reads);
     }

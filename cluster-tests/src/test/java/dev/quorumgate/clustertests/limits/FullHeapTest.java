@@ -75,6 +75,40 @@ class FullHeapTest {
         assertCommandsWork(cluster, data.jobOfLargestGroup());
     }
 
+    /** A forgotten run label makes each old run an overdue check, and the job page lists thousands of them. */
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void servesAJobWhoseOverdueChecksFillTheHeap(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .prefixOf("n1", List.of("env", SMALL_HEAP.replace("96m", "64m")))
+                .start();
+        Gateway gateway = cluster.node("n1").gateway();
+        cluster.cli().applyRules("rules: [{match: '{}', expected_every: 1s, grace: 1s, run_labels: []}]");
+        Answer answer = gateway.push("/job/dag", "rows 1\n");
+        for (int id = 0; answer.status() == 200; id++) {
+            answer = pushTasks(gateway, id);
+        }
+        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+
+        EveryRead read = new EveryRead(gateway);
+        read.inParallel(6, List.of("/job?name=dag", "/api/v2/jobs?job=dag", "/", "/metrics"));
+        read.apiAndPages("dag");
+
+        assertThat(gateway.get("/api/v2/jobs?job=dag").text()).contains("\"state\":\"overdue\"");
+    }
+
+    private static Answer pushTasks(Gateway gateway, int runId) throws Exception {
+        String push = """
+                {"labels": {"job": "dag", "task": "t%d", "run_id": "%d"}, "method": "PUT", "body": "rows 1\\n"}""";
+        return gateway.post(
+                "/api/v2/push",
+                "application/json",
+                IntStream.range(0, 200)
+                        .mapToObj(task -> push.formatted(task, runId))
+                        .collect(Collectors.joining(",", "{\"pushes\": [", "]}")));
+    }
+
     /** {@code RandomShapesTest} in the module {@code node} counts the work of their entries. */
     private static void assertCommandsWork(TestCluster cluster, String job) throws Exception {
         Gateway gateway = cluster.node("n1").gateway();
