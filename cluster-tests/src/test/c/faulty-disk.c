@@ -1,7 +1,7 @@
 /*
- * A preloaded library that makes fsync and fdatasync wait or fail; see FaultyDisks.java.
+ * A preloaded library that makes fsync and fdatasync wait, fail or do nothing; see FaultyDisks.java.
  *
- * FAULTY_DISK names a symbolic link. Its target is the delay in milliseconds, or a negative number for an I/O error. Without
+ * FAULTY_DISK names a symbolic link. Its target is the delay in milliseconds, or one of the constants below. Without
  * the link, the disk is healthy. Reading a link needs no file descriptor.
  */
 #define _GNU_SOURCE
@@ -10,6 +10,8 @@
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
+
+enum { FAIL = -1, SKIP = -2 };
 
 static long long delay_millis(void) {
     const char *path = getenv("FAULTY_DISK");
@@ -29,11 +31,11 @@ static int faulty(long call, int fd) {
     while ((delay = delay_millis()) > now_millis() - begun) {
         usleep(10000);
     }
-    if (delay < 0) {
+    if (delay == FAIL) {
         errno = EIO;
         return -1;
     }
-    return syscall(call, fd);
+    return delay == SKIP ? 0 : syscall(call, fd);
 }
 
 int fsync(int fd) { return faulty(SYS_fsync, fd); }

@@ -88,7 +88,8 @@ public final class Cli {
         return with("SHELL", "/bin/bash").execute(List.of("script", "-qec", function + line, "/dev/null"), typed);
     }
 
-    private List<String> command(String... arguments) throws IOException, InterruptedException {
+    /** The command line for these arguments, without the environment. */
+    public List<String> command(String... arguments) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(JavaCommand.of(temporary, ClassArchive.options(), Build.nodeClassPath()));
         command.add(QuorumgateProgram.MAIN_CLASS);

@@ -115,6 +115,24 @@ class AccessTest {
     }
 
     @Test
+    void aTeamAdminHasNoControlOverTheNode() throws IOException {
+        server.rules("access: [{user: etl, match: '{job=\"etl-1\"}', may: admin}]");
+
+        assertThat(server.put("/metrics/job/etl-1", "m 1\n", as("etl")).status())
+                .isEqualTo(200);
+        assertThat(List.of(
+                        server.post("/-/quit", "", as("etl")),
+                        server.put("/api/v1/admin/wipe", "", as("etl")),
+                        server.get("/api/v1/status", as("etl")),
+                        server.get("/status", as("etl")),
+                        server.get("/metrics?collect%5B%5D=node", as("etl"))))
+                .allSatisfy(reply -> {
+                    assertThat(reply.status()).isEqualTo(403);
+                    assertThat(reply.text()).contains("for all groups");
+                });
+    }
+
+    @Test
     void theRightToDeleteRevealsNoGroups() throws IOException {
         server.rules("access: [{user: guest, may: [delete]}]");
 

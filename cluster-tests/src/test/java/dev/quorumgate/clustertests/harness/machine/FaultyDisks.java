@@ -41,6 +41,11 @@ public final class FaultyDisks {
         set(node, -1);
     }
 
+    /** Each sync reports success without writing anything. */
+    public void ignoreSyncs(ClusterNode node) throws IOException {
+        set(node, -2);
+    }
+
     public void heal(ClusterNode node) throws IOException {
         Files.delete(link(node.name()));
     }

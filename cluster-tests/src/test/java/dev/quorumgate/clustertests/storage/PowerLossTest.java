@@ -1,0 +1,159 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
+import dev.quorumgate.clustertests.harness.machine.LoopDisk;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Goal: if all members lose power at once, they restart without help, with every acknowledged push and every vote that
+ * elected a leader.
+ *
+ * <p>Method: each node has a {@link LoopDisk}. Each round pushes to its own groups, so that no later push can hide a
+ * loss. {@code -Dpower.seed} varies the moments of the cuts.
+ */
+@Tag("long")
+@ClusterTest
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class PowerLossTest {
+    private static final int ROUNDS = 3;
+
+    /** Makes snapshots and elections last long enough for a cut to fall between their steps. */
+    private static final Duration SYNC_LATENCY = Duration.ofMillis(40);
+
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 3})
+    void keepsPushesAndVotes(int nodes, TestRun run) throws Exception {
+        Site site = new Site(run, nodes);
+        for (ClusterNode node : site.cluster.all()) {
+            site.syncs.slowDown(node, SYNC_LATENCY);
+        }
+
+        for (int round = 0; round < ROUNDS; round++) {
+            site.cutDuringPushes(() -> true);
+            site.cutDuringPushes(() -> site.anyNodeHas("sm/checkpoint.unfinished.tmp"));
+            site.cutDuringElection();
+        }
+
+        site.start();
+        site.scenario.endAndCheck();
+    }
+
+    /** The control, which shows that the method detects a missing sync. */
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 3})
+    void losesPushesWithoutFsync(int nodes, TestRun run) throws Exception {
+        Site site = new Site(run, nodes);
+        for (ClusterNode node : site.cluster.all()) {
+            site.syncs.ignoreSyncs(node);
+        }
+
+        site.cutDuringPushes(() -> true);
+
+        site.start();
+        assertThatThrownBy(site.scenario::endAndCheck)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("[load_value{");
+    }
+
+    /** A running cluster whose nodes share a power supply. */
+    private static final class Site {
+        private final Random random = new Random(Long.getLong("power.seed", 1));
+        private final List<LoopDisk> disks = new ArrayList<>();
+        private final List<Path> raftDirectories = new ArrayList<>();
+        private final FaultyDisks syncs;
+        private final TestCluster cluster;
+        private final Scenario scenario;
+
+        Site(TestRun run, int nodes) throws Exception {
+            syncs = FaultyDisks.create(run);
+            TestCluster.Builder builder = run.cluster()
+                    .nodes(nodes)
+                    .flags("--raft.snapshot-entries=40", "--raft.snapshot-log-size=256KiB", "--storage.reserve=16MiB");
+            List.of("n1", "n2", "n3").forEach(name -> builder.prefixOf(name, syncs.prefix(name)));
+            cluster = builder.build();
+            for (ClusterNode node : cluster.all()) {
+                disks.add(LoopDisk.under(run, node));
+            }
+            start();
+            for (ClusterNode node : cluster.all()) {
+                try (Stream<Path> found = Files.find(node.storage(), 3, (path, any) -> path.endsWith("current"))) {
+                    raftDirectories.add(found.findAny().orElseThrow().resolve(".."));
+                }
+            }
+            scenario = Scenario.begin(run, cluster);
+        }
+
+        void start() throws IOException {
+            cluster.startAll();
+            cluster.awaitAllReady();
+        }
+
+        void cutDuringPushes(Callable<Boolean> isDue) throws Exception {
+            start();
+            PushLoad load = scenario.recklessLoad(cluster.all());
+            load.awaitMore(50 + random.nextInt(100));
+            cutSoonAfter(isDue);
+            load.end();
+        }
+
+        void cutDuringElection() throws Exception {
+            cluster.startAll();
+            List<Long> before = storedTerms();
+            cutSoonAfter(
+                    () -> anyNodeHas("current/raft-meta.next") || !storedTerms().equals(before));
+        }
+
+        boolean anyNodeHas(String file) {
+            return raftDirectories.stream().anyMatch(directory -> Files.exists(directory.resolve(file)));
+        }
+
+        private void cutSoonAfter(Callable<Boolean> isDue) throws Exception {
+            Waiting.until("the power cut is due", isDue);
+            Waiting.until(Instant.now().plus(SYNC_LATENCY.multipliedBy(random.nextInt(6))));
+            LoopDisk.cutPower(disks);
+
+            long leaderTerm = scenario.lastTerm();
+            assertThat(storedTerms())
+                    .as("members that have stored term %d, which had a leader", leaderTerm)
+                    .filteredOn(term -> term >= leaderTerm)
+                    .hasSizeGreaterThan(disks.size() / 2);
+        }
+
+        private List<Long> storedTerms() throws IOException {
+            List<Long> terms = new ArrayList<>();
+            for (Path directory : raftDirectories) {
+                Properties vote = new Properties();
+                vote.load(new StringReader(Files.readString(directory.resolve("current/raft-meta"))));
+                assertThat(vote).as("the vote in %s", directory).containsKeys("term", "votedFor");
+                terms.add(Long.parseLong(vote.getProperty("term")));
+            }
+            return terms;
+        }
+    }
+}
