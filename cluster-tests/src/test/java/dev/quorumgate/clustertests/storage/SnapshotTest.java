@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: a node that was away for longer than the log of the others reaches back gets their state as a snapshot, and is then
@@ -106,6 +108,40 @@ class SnapshotTest {
                 .hasSizeLessThan(calls.size())
                 .anyMatch(call -> call.matches(".*fsync.*/tmp/snapshot-.*\\.sst>.*"))
                 .anyMatch(call -> call.matches(".*fsync.*/tmp/snapshot-.*/CURRENT>.*"));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {".*\\.sst", "MANIFEST-.*"})
+    void aDamagedSnapshotStaysOnTheLeader(String damagedFile, TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .flags(SMALL_SNAPSHOTS)
+                .flags(TestCluster.NO_ELECTION)
+                .start();
+        ClusterNode leader = cluster.leader();
+        ClusterNode away = cluster.followers().get(0);
+        away.kill();
+        for (int i = 0; i < 130; i++) {
+            String body = "m{text=\"" + random(BODY_BYTES) + "\"} 1\n";
+            assertThat(leader.gateway().push("/job/j" + i, body).status()).isEqualTo(200);
+        }
+        cluster.cli().require("snapshot", "create", leader.name());
+        awaitLogBegins(List.of(leader), 10);
+        // While the third member is drained, the leader has no successor, and must send its own snapshot.
+        String healthy = cluster.followers().get(0).name();
+        cluster.cli().require("drain", healthy);
+        Path file = DamagedFiles.newest(leader.storage().resolve("raft"), damagedFile);
+        DamagedFiles.changeByte(file, Files.size(file) / 3);
+
+        away.start();
+
+        away.log().awaitSaying("discarded a snapshot from the leader");
+        leader.log().awaitSaying("CORRUPT");
+        assertThat(cluster.cli().run("doctor").out()).containsPattern(leader + ": .*CORRUPT");
+        cluster.cli().require("undrain", healthy);
+        cluster.awaitAllReady();
+        assertThat(cluster.leader()).isNotEqualTo(leader);
+        assertRestartsAsItIs(away, cluster);
     }
 
     /** Many snapshots are taken while one is on its way; each would replace the one before but one. */

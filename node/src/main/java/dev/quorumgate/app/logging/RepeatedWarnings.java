@@ -17,15 +17,17 @@ final class RepeatedWarnings extends Filter<ILoggingEvent> {
     private static final Duration PAUSE = Duration.ofMinutes(10);
     private static final int KINDS_MAX = 256;
 
-    /** Counters and log indexes differ between repetitions. */
-    private static final Pattern VARYING = Pattern.compile(" ?\\(Repeated [^)]*\\)|\\d+");
+    /** Counters, request IDs and log indexes differ between repetitions. */
+    private static final Pattern VARYING = Pattern.compile(" ?\\(Repeated [^)]*\\)|[\\p{XDigit}-]{36}|\\d+");
 
     /** When each kind of warning was last logged, the oldest first. */
     private final Map<String, Long> loggedMillis = new LinkedHashMap<>();
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        return isWarningOfRatis(event) && isRepeated(kind(event), event.getTimeStamp())
+        // A leader resends a rejected snapshot several times a second, and Ratis logs an error each time.
+        boolean isFailedSnapshot = event.getLevel().equals(Level.ERROR) && event.getLoggerName().endsWith(".SnapshotInstallationHandler");
+        return (isWarningOfRatis(event) || isFailedSnapshot) && isRepeated(kind(event), event.getTimeStamp())
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;
     }

@@ -122,6 +122,8 @@ public final class NodeAlarms implements PeerNotifications {
 
         watches.opened("health watch", new HealthWatch(node, reports, board, files.certificateEnd()).start());
         watches.opened("config watch", new OwnerThread("config-watch")).every(FILES_MILLIS, this::checkFiles);
+        watches.opened("snapshot watch", new OwnerThread("snapshot-watch"))
+                .every(FILES_MILLIS, () -> node.findSnapshotDamage().ifPresent(this::damaged));
     }
 
     AlarmBoard board() {

@@ -14,7 +14,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Transfers leadership if this node is drained, or if another voter reaches a member to which only this node's link is broken. */
+/**
+ * Transfers leadership if this node is drained, if it could only send damaged snapshots, or if another voter reaches a
+ * member to which only this node's link is broken.
+ */
 final class LeaderHandover {
     private static final Logger logger = LoggerFactory.getLogger(LeaderHandover.class);
 
@@ -43,18 +46,20 @@ final class LeaderHandover {
     }
 
     /** Transfers leadership, if necessary, to a voter that is ready. Without one, this node continues to lead. */
-    void check(boolean isDrained, List<MemberStatus> voters, Tenure tenure) {
+    void check(boolean isDrained, boolean isCorrupt, List<MemberStatus> voters, Tenure tenure) {
         if (isUnderWay || nextNanos - nanos.getAsLong() > 0) {
             return;
         }
         voters.stream()
                 .filter(tenure::hears)
                 .flatMap(voter -> voter.recent().stream())
-                .filter(voter -> isDrained || voters.stream().anyMatch(other -> bridges(voter, other, tenure)))
+                .filter(voter -> isDrained || !voter.has(Alarm.Kind.CORRUPT))
+                .filter(voter ->
+                        isDrained || isCorrupt || voters.stream().anyMatch(other -> bridges(voter, other, tenure)))
                 .filter(voter -> voter.isReady() && voter.impairedBecause().isEmpty())
                 .max(Comparator.comparing((NodeReport voter) -> !voter.has(Alarm.Kind.NOSPACE))
                         .thenComparing(NodeReport::appliedIndex))
-                .ifPresent(next -> transferTo(next.self().id(), isDrained));
+                .ifPresent(next -> transferTo(next.self().id(), isDrained || isCorrupt));
     }
 
     /**
@@ -68,9 +73,9 @@ final class LeaderHandover {
                 && !other.isLeaderless();
     }
 
-    private void transferTo(NodeId next, boolean isDrained) {
+    private void transferTo(NodeId next, boolean isUnfit) {
         isUnderWay = true;
-        String why = "transferring leadership" + (isDrained ? "" : " to a node that reaches more members");
+        String why = "transferring leadership" + (isUnfit ? "" : " to a node that reaches more members");
         Futures.whenDone(
                 peers.transferLeadership(next, TIMEOUT),
                 (done, failure) -> thread.execute(() -> {

@@ -49,7 +49,8 @@ public final class LeaderRound implements ReportPoller.Listener {
                 .toList();
         compareClocks(followers, fresh);
         clocks.compareClusterTime(local.leads() ? local.timeAhead() : Duration.ZERO);
-        handover.check(local.isDrained(), followers, tenure);
+        handover.check(
+                local.isDrained(), board.has(Alarm.Kind.CORRUPT, local.self().name()), followers, tenure);
         return admission.refusesPushesBecause().isPresent();
     }
 

@@ -196,6 +196,11 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         return running().filter(raft -> raft.division.isRunning()).map(raft -> raft.progress(settings.storage()));
     }
 
+    /** See {@link dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck}. Blocks. */
+    public Optional<String> findSnapshotDamage() {
+        return running().flatMap(raft -> raft.outgoingSnapshot.findDamage());
+    }
+
     public RaftSettings settings() {
         return settings;
     }

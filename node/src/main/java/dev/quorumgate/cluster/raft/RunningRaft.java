@@ -20,6 +20,7 @@ import dev.quorumgate.cluster.raft.ratis.RatisProperties;
 import dev.quorumgate.cluster.raft.read.LeaderSearch;
 import dev.quorumgate.cluster.raft.read.ReadBarrier;
 import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
+import dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
 import dev.quorumgate.cluster.raft.workaround.CommitIndexRequests;
@@ -78,6 +79,7 @@ final class RunningRaft implements Closeable {
     final WaitingNodes waitingNodes;
     final RemovalWatch removal;
     final SnapshotRequests snapshots;
+    final OutgoingSnapshotCheck outgoingSnapshot;
     final Housekeeping housekeeping;
     private final RaftServer server;
     private final PeerLink link;
@@ -115,6 +117,7 @@ final class RunningRaft implements Closeable {
 
         this.snapshots =
                 new SnapshotRequests(division, stateMachine.snapshotWriter(), stateMachine.checkpoints(), settings);
+        this.outgoingSnapshot = new OutgoingSnapshotCheck(stateMachine.checkpoints(), stateMachine.pins());
         stateMachine.afterEachEntry(snapshots::entryApplied);
         this.housekeeping =
                 new Housekeeping(division, stateMachine, snapshots, settings, removal, membership, leadership);

@@ -72,6 +72,24 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
         }
     }
 
+    /**
+     * Reads all tables and compares their checksums.
+     *
+     * @param index the log index that the store should hold; with a damaged MANIFEST, it may open at an earlier one
+     * @throws CorruptStoreException if the store is damaged
+     */
+    public void verify(long index) throws IOException {
+        try {
+            database.verifyChecksum();
+        } catch (RocksDBException e) {
+            throw CorruptStoreException.ofReading(name, e);
+        }
+        long found = about().position().appliedIndex();
+        if (found != index) {
+            throw new CorruptStoreException(name + " is damaged: it holds log index " + found + ", not " + index);
+        }
+    }
+
     @Override
     public boolean next() throws IOException {
         return records.next();

@@ -1,5 +1,6 @@
 package dev.quorumgate.app.logging;
 
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -34,6 +35,15 @@ class RepeatedWarningsTest {
                 .isTrue();
         assertThat(passes(RATIS, Level.ERROR, REFUSED, 0)).isTrue();
         assertThat(passes("dev.quorumgate.Any", Level.WARN, REFUSED, 0)).isTrue();
+    }
+
+    @Test
+    void aSnapshotThatKeepsFailingIsLoggedOnce() {
+        String installer = "org.apache.ratis.server.impl.SnapshotInstallationHandler";
+        for (int minute = 0; minute < 2; minute++) {
+            assertThat(passes(installer, Level.ERROR, "n1: installSnapshot failed", minute)).isEqualTo(minute == 0);
+            assertThat(passes(RATIS, Level.WARN, "n1: Failed chunk:" + UUID.randomUUID(), minute)).isEqualTo(minute == 0);
+        }
     }
 
     private boolean passes(String logger, Level level, String message, int minute) {

@@ -330,7 +330,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     /** Deletes the files of interrupted snapshot transfers to this node. */
     public void forgetBrokenTransfers() {
         try {
-            checkpoints.forgetBrokenTransfers();
+            checkpoints.incoming().deleteInterrupted();
         } catch (IOException e) {
             logger.warn("cannot delete the remains of a snapshot: {}", e.toString());
         }
@@ -345,7 +345,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
-            checkpoints.syncReceived();
+            checkpoints.acceptReceived();
         } catch (IOException e) {
             throw new UncheckedIOException(e); // nothing is replaced, and the leader sends the snapshot again
         }

@@ -12,14 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -49,7 +47,7 @@ public final class Checkpoints implements StateMachineStorage {
     private static final Duration SENDING = Duration.ofMinutes(5);
 
     private @Nullable Path folder;
-    private volatile @Nullable Path received;
+    private volatile @Nullable IncomingSnapshots incoming;
     private volatile Optional<ConfigurationCopy> members = Optional.empty();
 
     /** The size of the newest snapshot; empty while it is not loaded yet. */
@@ -76,15 +74,14 @@ public final class Checkpoints implements StateMachineStorage {
     }
 
     /** A copied snapshot and its size. */
-    record Copied(Path origin, Size size) {}
+    record Copied(Path origin, long index, Size size) {}
 
     @Override
     public void init(RaftStorage storage) throws IOException {
         folder = storage.getStorageDir().getStateMachineDir().toPath();
-        received = storage.getStorageDir().getTmpDir().toPath();
+        incoming = new IncomingSnapshots(storage.getStorageDir().getTmpDir().toPath());
         members = Optional.of(
                 new ConfigurationCopy(storage.getStorageDir().getRoot().toPath()));
-        WorkingCopy.delete(received); // none of its files was received completely
         Files.createDirectories(folder());
         WorkingCopy.delete(unfinished());
         reload();
@@ -131,21 +128,13 @@ public final class Checkpoints implements StateMachineStorage {
         return lastSent != null && System.nanoTime() - lastSent < SENDING.toNanos();
     }
 
-    /** Deletes the files of interrupted transfers to this node. The newest transfer may still be running. */
-    public synchronized void forgetBrokenTransfers() throws IOException {
-        Path place = received;
-        if (place == null || !Files.isDirectory(place)) {
-            return;
-        }
-        List<Path> transfers;
-        try (Stream<Path> all = Files.list(place)) {
-            transfers = all.sorted(
-                            Comparator.comparing((Path each) -> each.toFile().lastModified()))
-                    .toList();
-        }
-        for (Path old : transfers.subList(0, Math.max(0, transfers.size() - 1))) {
-            WorkingCopy.delete(old);
-        }
+    boolean isNewestBeingSent() {
+        SnapshotInfo info = newest;
+        return info != null && isBeingSent(info.getTermIndex());
+    }
+
+    public IncomingSnapshots incoming() {
+        return Objects.requireNonNull(incoming, "used before init");
     }
 
     @Override
@@ -206,7 +195,7 @@ public final class Checkpoints implements StateMachineStorage {
                     "this node has no snapshot right now: it is starting or receiving one; try again in a moment");
         }
         WorkingCopy.make(newestFolder, target);
-        return new Copied(newestFolder.get(), newestSize.get());
+        return new Copied(newestFolder.get(), newestIndex(), newestSize.get());
     }
 
     /** Records the members, which are not part of a snapshot. */
@@ -222,12 +211,12 @@ public final class Checkpoints implements StateMachineStorage {
     }
 
     /**
-     * Writes a received snapshot and its members through to the disk. Ratis 3.3.0 does not, and deletes the other snapshots and
+     * Verifies a received snapshot, and syncs it and its members. Ratis 3.3.0 does neither, and deletes the other snapshots and
      * the whole log next.
      */
-    public synchronized void syncReceived() throws IOException {
+    public synchronized void acceptReceived() throws IOException {
         saveMembers();
-        DurableFile.syncAll(Objects.requireNonNull(received));
+        incoming().accept();
     }
 
     /** Writes the renames through to the disk by which Ratis has replaced the folder of all snapshots. */

@@ -12,12 +12,12 @@ public final class PinnedSnapshot implements Closeable {
     private final Path folder;
     private final ReadOnlyStore store;
     private final ReadOnlyStore.About about;
-    private final Checkpoints.Size size;
+    private final Checkpoints.Copied copied;
 
-    private PinnedSnapshot(Path folder, ReadOnlyStore store, Checkpoints.Size size) throws IOException {
+    private PinnedSnapshot(Path folder, ReadOnlyStore store, Checkpoints.Copied copied) throws IOException {
         this.folder = folder;
         this.store = store;
-        this.size = size;
+        this.copied = copied;
         this.about = store.about();
     }
 
@@ -25,7 +25,7 @@ public final class PinnedSnapshot implements Closeable {
     static PinnedSnapshot open(Path folder, Checkpoints.Copied copied) throws IOException {
         ReadOnlyStore store = ReadOnlyStore.open(folder, copied.origin());
         try {
-            return new PinnedSnapshot(folder, store, copied.size());
+            return new PinnedSnapshot(folder, store, copied);
         } catch (IOException | RuntimeException e) {
             store.close();
             throw e;
@@ -38,11 +38,16 @@ public final class PinnedSnapshot implements Closeable {
     }
 
     public long groups() {
-        return size.groups();
+        return copied.size().groups();
     }
 
     public long series() {
-        return size.series();
+        return copied.size().series();
+    }
+
+    /** See {@link ReadOnlyStore#verify}. */
+    void verify() throws IOException {
+        store.verify(copied.index());
     }
 
     /** All records, once. */

@@ -4,11 +4,16 @@ import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
 import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.http.Logs;
 import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -42,6 +47,36 @@ class SnapshotCatchUpTest {
         cluster.stop(cluster.leader());
         cluster.push(); // the quorum needs the member that has caught up
         assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+    }
+
+    @Test
+    void aFollowerDiscardsADamagedSnapshotAndTheLeaderFindsTheDamage() throws Exception {
+        Member lagging = cluster.follower();
+        cluster.stop(lagging);
+        pushAndDeleteTheLog(cluster.members().without(lagging).all());
+        Member damaged = cluster.leader();
+        flipBitInSnapshot(damaged);
+
+        try (Logs logs = Logs.open()) {
+            cluster.start(lagging);
+            await().atMost(TIMEOUT).until(() -> logs.events().toString().contains("installSnapshot failed"));
+        }
+
+        assertThat(cluster.node(damaged).findSnapshotDamage().orElseThrow()).contains("checksum mismatch");
+        cluster.stop(damaged);
+        cluster.push();
+        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+    }
+
+    private void flipBitInSnapshot(Member member) throws IOException {
+        Path snapshots = DataLayout.snapshots(DataLayout.group(cluster.storage(member), LocalCluster.ID.toString()));
+        Path table = SnapshotFolder.in(snapshots).get(0).files().stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .findFirst()
+                .orElseThrow();
+        byte[] content = Files.readAllBytes(table);
+        content[10] ^= 1;
+        Files.write(table, content);
     }
 
     @Test

@@ -1,0 +1,68 @@
+package dev.quorumgate.cluster.raft.snapshot;
+
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The directory in which Ratis collects snapshots from the leader, with a subdirectory for each transfer. Thread-safe. */
+public final class IncomingSnapshots {
+    private final Path directory;
+
+    IncomingSnapshots(Path directory) throws IOException {
+        this.directory = directory;
+        WorkingCopy.delete(directory); // no transfer survives a restart
+    }
+
+    /** Deletes the files of interrupted transfers. The newest transfer may still be running. */
+    public synchronized void deleteInterrupted() throws IOException {
+        for (Path old : transfers().stream().skip(1).toList()) {
+            WorkingCopy.delete(old);
+        }
+    }
+
+    /**
+     * Verifies and syncs the transfer that has just finished, or else deletes it. Ratis only checks that the files equal
+     * the leader's, which may be damaged themselves.
+     */
+    synchronized void accept() throws IOException {
+        try {
+            Path transfer = transfers().get(0);
+            for (SnapshotFolder snapshot : SnapshotFolder.in(transfer)) {
+                verify(snapshot);
+            }
+            DurableFile.syncAll(transfer);
+        } catch (IOException e) {
+            WorkingCopy.delete(directory);
+            throw new IOException("discarded a snapshot from the leader: " + e.getMessage(), e);
+        }
+    }
+
+    private void verify(SnapshotFolder snapshot) throws IOException {
+        Path copy = directory.resolve("verification");
+        WorkingCopy.make(Optional.of(snapshot.path()), copy);
+        try (ReadOnlyStore store = ReadOnlyStore.open(copy, snapshot.path().getFileName())) {
+            store.verify(snapshot.at().index());
+        } finally {
+            WorkingCopy.delete(copy);
+        }
+    }
+
+    /** Newest first. */
+    private List<Path> transfers() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.sorted(Comparator.comparingLong(each -> -each.toFile().lastModified()))
+                    .toList();
+        }
+    }
+}
