@@ -215,7 +215,8 @@ extraManifests: []
 lifecycle: {}
 
 # Pods that may push and scrape: allowAll, or customSelectors with a list of podSelector and namespaceSelector entries. Only
-# Quorumgate pods can reach the Raft and admin ports. Set networkPolicy to null to create no policy.
+# Quorumgate pods can reach the Raft and admin ports. This needs a network plugin that enforces NetworkPolicies.
+# Set networkPolicy to null to create no policy.
 networkPolicy:
   allowAll: true
 
