@@ -517,12 +517,7 @@ final class NodeAssembly implements Closeable {
 
     private static Map<String, Instant> certificateEnds(Optional<NodeTls> tls, WebConfigFile webConfig) {
         Map<String, Instant> ends = new TreeMap<>(tls.map(NodeTls::ends).orElse(Map.of()));
-        webConfig
-                .state()
-                .tls()
-                .ifPresent(web -> ends.put(
-                        "clients",
-                        web.credentials().chain().get(0).getNotAfter().toInstant()));
+        webConfig.state().tls().ifPresent(web -> ends.put("clients", web.path().expiry()));
         return ends;
     }
 

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Goal: {@code doctor} reports problems with their place and solution, and nothing else.
@@ -71,6 +73,25 @@ class DoctorTest {
                 .noneMatch(finding -> finding.matches("error (quorum|ports|clocks|members|http|endpoints|scrape).*"))
                 .anyMatch(finding -> finding.matches("\\w+ disk n2"))
                 .anyMatch(finding -> finding.matches("\\w+ file limit n3"));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"0.0.0.0, true, true", "127.0.0.1, true, false", "0.0.0.0, false, false"})
+    void warnsIfTheAdminPortBypassesAuthentication(String host, boolean hasUsers, boolean warns, TestRun run)
+            throws Exception {
+        int port = FreePorts.take();
+        Path web = Files.writeString(run.folder("web").resolve("web.yml"), hasUsers ? USERS : "{}");
+        ClusterNode node = run.cluster()
+                .flags("--admin.listen-address=" + host + ":" + port, "--web.config.file=" + web, "--web.public-health")
+                .startSingle("n1");
+
+        Cli.Result result = Cli.of(run, List.of("127.0.0.1:" + port)).run("doctor", "-o", "json");
+
+        assertThat(result.out().contains("anyone who can reach the admin port"))
+                .as(result.toString())
+                .isEqualTo(warns);
+        assertThat(findings(result.json())).doesNotContain("error flags " + node.name());
     }
 
     @Tag("long")

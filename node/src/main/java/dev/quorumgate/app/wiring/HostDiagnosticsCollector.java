@@ -6,8 +6,9 @@ import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.tls.AlternativeNames;
-import dev.quorumgate.common.tls.InvalidPemException;
-import dev.quorumgate.common.tls.Pem;
+import dev.quorumgate.common.tls.PemFiles;
+import dev.quorumgate.common.tls.TrustPath;
+import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.rules.Logins;
 import dev.quorumgate.http.webconfig.TlsMaterial;
@@ -17,13 +18,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,9 +58,22 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 kind(storage),
                 certificates(),
                 logins(webConfig.state().config()),
-                HeapFlags.withOtherWarnings(config),
+                Stream.concat(HeapFlags.withOtherWarnings(config).stream(), openAdminPort().stream())
+                        .toList(),
                 heap.describe(),
                 backups.map(ScheduledBackups::status));
+    }
+
+    private Optional<String> openAdminPort() {
+        WebConfig web = webConfig.state().config();
+        ListenAddress address = config.cluster().adminListenAddress();
+        boolean hasUsers = !web.passwords().isEmpty() || web.verifiesClients();
+        if (!hasUsers || address.isLoopback() || config.cluster().tls().isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of("HTTP clients must authenticate, but anyone who can reach the admin port " + address
+                + " can read and change everything; unless a firewall restricts it, set --cluster.tls-dir on all members;"
+                + " see docs/security.md#nodes-and-operators");
     }
 
     static Logins logins(WebConfig web) {
@@ -88,38 +100,30 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         List<HostDiagnostics.Certificate> certificates = new ArrayList<>();
         Optional<TlsMaterial> web = webConfig.state().tls();
         web.ifPresent(material -> certificates.add(certificate(
-                "clients",
-                config.web().configFile().map(Path::toString).orElse(""),
-                material.credentials().chain(),
-                "")));
-        config.cluster().tls().ifPresent(files -> read("nodes", files.certificate(), certificates));
+                "clients", config.web().configFile().map(Path::toString).orElse(""), material.path(), "")));
+        config.cluster().tls().ifPresent(files -> read("nodes", files, certificates));
         if (!config.cluster().adminTls().equals(config.cluster().tls())) {
-            config.cluster().adminTls().ifPresent(files -> read("operators", files.certificate(), certificates));
+            config.cluster().adminTls().ifPresent(files -> read("operators", files, certificates));
         }
         return certificates;
     }
 
-    private void read(String use, Path file, List<HostDiagnostics.Certificate> certificates) {
+    private void read(String use, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
+        Path file = files.certificate();
         try {
-            List<X509Certificate> chain = Pem.certificates(Files.readString(file));
+            TrustPath path = TrustPath.of(PemFiles.certificates(file), PemFiles.certificates(files.authorities()));
             String host = config.cluster().self().host();
-            boolean isForHost = Member.isLoopback(host) || AlternativeNames.isFor(chain.get(0), host);
-            certificates.add(certificate(use, file.toString(), chain, isForHost ? "" : host));
-        } catch (IOException | InvalidPemException e) {
+            boolean isForHost = Member.isLoopback(host) || AlternativeNames.isFor(path.leaf(), host);
+            certificates.add(certificate(use, file.toString(), path, isForHost ? "" : host));
+        } catch (IOException e) {
             logger.warn("cannot read the certificate in '{}': {}", file, e.getMessage());
         }
     }
 
-    /** The certificate of a chain that expires first, because the others are useless without it. */
     private static HostDiagnostics.Certificate certificate(
-            String use, String file, List<X509Certificate> chain, String missingHost) {
-        X509Certificate first = Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
+            String use, String file, TrustPath path, String missingHost) {
         return new HostDiagnostics.Certificate(
-                use,
-                file,
-                first.getSubjectX500Principal().getName(),
-                first.getNotAfter().toInstant(),
-                missingHost);
+                use, file, path.firstToExpire().getSubjectX500Principal().getName(), path.expiry(), missingHost);
     }
 
     /** The JVM needs a descriptor to count the descriptors, so it fails when all are in use. */

@@ -72,21 +72,17 @@ public final class NodeTls implements Closeable {
 
     /** When the certificates in use expire, by who sees them. */
     public Map<String, Instant> ends() {
-        return Map.of("nodes", end(members), "operators", end(operators));
+        return Map.of("nodes", members.expiry(), "operators", operators.expiry());
     }
 
     /** When the certificate for other members expires. */
     public Instant endForMembers() {
-        return end(members);
+        return members.expiry();
     }
 
     /** The problem of the current files; empty if there is none. */
     public Optional<String> problem() {
         return all.stream().map(ReloadingTls::problem).flatMap(Optional::stream).findFirst();
-    }
-
-    private static Instant end(ReloadingTls tls) {
-        return tls.certificate().getNotAfter().toInstant();
     }
 
     /** For connections between members. */

@@ -21,6 +21,15 @@ public final class Authorities {
         return context;
     }
 
+    /** Empty if the system's trust store cannot be read. */
+    static List<X509Certificate> ofSystem() {
+        try {
+            return List.of(trustManager(List.of()).getAcceptedIssuers());
+        } catch (GeneralSecurityException e) {
+            return List.of();
+        }
+    }
+
     /** @param authorities those of the system when empty */
     static X509ExtendedTrustManager trustManager(List<X509Certificate> authorities) throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");

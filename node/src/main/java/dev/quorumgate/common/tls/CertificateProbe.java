@@ -3,13 +3,14 @@ package dev.quorumgate.common.tls;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /** Records the certificate of a server, and then aborts the handshake. It trusts no server, so no request is sent. Thread-safe. */
 public final class CertificateProbe extends TrustManagerAdapter {
-    private volatile Optional<X509Certificate> certificate = Optional.empty();
+    private volatile Optional<List<X509Certificate>> served = Optional.empty();
 
     /** Returns a context for clients, with which every handshake fails. */
     public SSLContext context() throws GeneralSecurityException {
@@ -18,9 +19,9 @@ public final class CertificateProbe extends TrustManagerAdapter {
         return context;
     }
 
-    /** The unverified certificate of the last server; empty if no handshake got that far. */
-    public Optional<X509Certificate> certificate() {
-        return certificate;
+    /** The unverified chain of the last server; empty if no handshake got that far. */
+    public Optional<List<X509Certificate>> chain() {
+        return served;
     }
 
     @Override
@@ -30,7 +31,7 @@ public final class CertificateProbe extends TrustManagerAdapter {
 
     @Override
     void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
-        certificate = Optional.of(chain[0]);
+        served = Optional.of(List.of(chain));
         throw new CertificateException("the probe only reads the certificate");
     }
 }

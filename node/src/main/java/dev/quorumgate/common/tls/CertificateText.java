@@ -10,6 +10,8 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Date;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Explains why a certificate is refused: which certificate, and the reason. The JDK reports neither. */
 final class CertificateText {
@@ -24,13 +26,15 @@ final class CertificateText {
      */
     static String refusal(X509Certificate[] chain, CertificateException failure, String host, Path authorities) {
         String name = name(chain[0]);
+        Instant now = Instant.now();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {
-                return expired(firstExpired(chain));
+                return expired(
+                        firstMatching(chain, each -> time(each.getNotAfter()).isBefore(now)));
             }
             if (cause instanceof CertificateNotYetValidException) {
-                return "the certificate of " + name + " is not valid before " + time(chain[0].getNotBefore())
-                        + "; check the clocks";
+                return notYetValid(firstMatching(
+                                chain, each -> time(each.getNotBefore()).isAfter(now))) + "; check the clocks";
             }
             if (cause instanceof CertPathBuilderException) {
                 return "the certificate of " + name + ", issued by "
@@ -54,6 +58,10 @@ final class CertificateText {
         return "the certificate of " + name(certificate) + " expired on " + time(certificate.getNotAfter());
     }
 
+    static String notYetValid(X509Certificate certificate) {
+        return "the certificate of " + name(certificate) + " is not valid before " + time(certificate.getNotBefore());
+    }
+
     /** The subject of the certificate. */
     static String name(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().getName();
@@ -71,17 +79,7 @@ final class CertificateText {
         return date.toInstant().truncatedTo(ChronoUnit.SECONDS);
     }
 
-    /** An intermediate authority may have expired as well. */
-    private static X509Certificate firstExpired(X509Certificate[] chain) {
-        for (X509Certificate each : chain) {
-            try {
-                each.checkValidity();
-            } catch (CertificateExpiredException e) {
-                return each;
-            } catch (CertificateNotYetValidException e) {
-                // the text means another certificate
-            }
-        }
-        return chain[0];
+    private static X509Certificate firstMatching(X509Certificate[] chain, Predicate<X509Certificate> test) {
+        return Stream.of(chain).filter(test).findFirst().orElse(chain[0]);
     }
 }

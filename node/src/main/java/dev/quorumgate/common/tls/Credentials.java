@@ -5,10 +5,8 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
@@ -37,13 +35,6 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
                     + chain.get(0).getSubjectX500Principal() + "; use the matching key");
         }
         return new Credentials(chain, key);
-    }
-
-    /** Names the certificate and the end of its validity; empty if it has not expired. */
-    public Optional<String> expiredMessage() {
-        return Optional.of(chain.get(0))
-                .filter(own -> own.getNotAfter().toInstant().isBefore(Instant.now()))
-                .map(CertificateText::expired);
     }
 
     /** A key manager for the JDK. */

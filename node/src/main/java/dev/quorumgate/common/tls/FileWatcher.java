@@ -1,6 +1,7 @@
 package dev.quorumgate.common.tls;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +18,7 @@ public final class FileWatcher {
     private final Runnable reload;
     private final Map<Path, String> read = new HashMap<>();
     private Map<Path, String> seen = Map.of();
+    private Instant reloadAt = Instant.MAX;
 
     /** @param reload reads the files again, and names each of them to {@link #watch} */
     public FileWatcher(Runnable reload) {
@@ -28,13 +30,19 @@ public final class FileWatcher {
         files.forEach(file -> read.put(file, SmallFile.fingerprint(file)));
     }
 
+    /** Reloads at this time, even if no file has changed by then. */
+    public void reloadAt(Instant time) {
+        reloadAt = time;
+    }
+
     /** Compares the files with what they were at the last look, and reloads them if necessary. */
     public void check() {
         Map<Path, String> now = new HashMap<>(read);
         now.replaceAll((file, before) -> SmallFile.fingerprint(file));
         if (!now.equals(seen)) {
             seen = now;
-        } else if (!now.equals(read)) {
+        } else if (!now.equals(read) || Instant.now().isAfter(reloadAt)) {
+            reloadAt = Instant.MAX;
             read.clear();
             reload.run();
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.common.tls;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.Closeable;
@@ -23,6 +24,7 @@ public final class ReloadingTls implements Closeable {
 
     private static final long WARN_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final Duration NEAR_ITS_END = Duration.ofDays(14);
+    private static final Duration START_WAIT_MAX = Duration.ofMinutes(1);
 
     private final PemFiles files;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
@@ -30,7 +32,7 @@ public final class ReloadingTls implements Closeable {
     private final FileWatcher watcher = new FileWatcher(this::reload);
     private final OwnerThread thread = new OwnerThread("certificates");
 
-    private volatile X509Certificate certificate;
+    private volatile TrustPath path;
     private volatile PeerTrust.AuthorityFile authorities;
     private volatile Optional<String> problem = Optional.empty();
 
@@ -46,9 +48,22 @@ public final class ReloadingTls implements Closeable {
      *     the same authorities would refuse
      */
     public static ReloadingTls open(PemFiles files) throws IOException {
+        awaitValidity(files);
         ReloadingTls tls = new ReloadingTls(files);
         tls.warnOfItsEnd();
         return tls;
+    }
+
+    /** A certificate that was issued a moment ago is not valid yet if the CA's clock is ahead. */
+    private static void awaitValidity(PemFiles files) throws IOException {
+        Instant start = TrustPath.of(
+                        PemFiles.certificates(files.certificate()), PemFiles.certificates(files.authorities()))
+                .start();
+        Duration wait = Duration.between(Instant.now(), start);
+        if (!wait.isNegative() && wait.compareTo(START_WAIT_MAX) <= 0) {
+            logger.warn("waiting until {}, when the certificate in '{}' becomes valid", start, files.certificate());
+            Uninterruptibles.sleepUninterruptibly(wait.toMillis() + 1, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** The TLS configuration, which always uses the current files. */
@@ -63,12 +78,16 @@ public final class ReloadingTls implements Closeable {
 
     /** The certificate in use. */
     public X509Certificate certificate() {
-        return certificate;
+        return path.leaf();
+    }
+
+    public Instant expiry() {
+        return path.expiry();
     }
 
     /** Whether clients that connect to {@code host}, a DNS name or an IP address, accept the certificate. */
     public boolean isFor(String host) {
-        return AlternativeNames.isFor(certificate, host);
+        return AlternativeNames.isFor(certificate(), host);
     }
 
     /** Watches for changes until it is closed. */
@@ -93,8 +112,8 @@ public final class ReloadingTls implements Closeable {
             problem = Optional.empty();
             logger.atInfo()
                     .addKeyValue("file", files.certificate())
-                    .addKeyValue("subject", CertificateText.name(certificate))
-                    .addKeyValue("ends", CertificateText.time(certificate.getNotAfter()))
+                    .addKeyValue("subject", CertificateText.name(certificate()))
+                    .addKeyValue("ends", expiry())
                     .log("certificate and CAs reloaded");
             warnOfItsEnd();
         } catch (IOException e) {
@@ -109,6 +128,11 @@ public final class ReloadingTls implements Closeable {
         Credentials credentials = PemFiles.credentials(files.certificate(), files.key());
         PeerTrust.AuthorityFile trusted = PeerTrust.AuthorityFile.read(files.authorities());
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
+        TrustPath next =
+                TrustPath.of(credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
+        if (next.start().isAfter(Instant.now())) {
+            watcher.reloadAt(next.start());
+        }
         try {
             PeerTrust others = PeerTrust.in(() -> trusted);
             others.checkServerTrusted(chain, "UNKNOWN");
@@ -118,21 +142,26 @@ public final class ReloadingTls implements Closeable {
                     "file '" + files.certificate() + "' would be rejected by all other nodes: " + e.getMessage(), e);
         }
         credentials.showBy(keys);
-        certificate = chain[0];
+        path = next;
         authorities = trusted;
     }
 
     private void warnOfItsEnd() {
-        Instant end = CertificateText.time(certificate.getNotAfter());
+        Instant end = expiry();
+        String subject = CertificateText.name(path.firstToExpire());
         Duration left = Duration.between(Instant.now(), end);
         if (left.isNegative()) {
             logger.error(
-                    "the certificate in '{}' expired on {}, and other nodes reject new connections; replace the file",
+                    "the certificate in '{}' expired on {} ({}), and other nodes reject new connections; replace the file",
                     files.certificate(),
-                    end);
+                    end,
+                    subject);
         } else if (left.compareTo(NEAR_ITS_END) < 0) {
             logger.warn(
-                    "the certificate in '{}' expires on {}; replace the file before then", files.certificate(), end);
+                    "the certificate in '{}' expires on {} ({}); replace the file before then",
+                    files.certificate(),
+                    end,
+                    subject);
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.quorumgate.common.tls.ClientTrust;
 import dev.quorumgate.common.tls.Credentials;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
+import dev.quorumgate.common.tls.TrustPath;
 import dev.quorumgate.common.yaml.Place;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -20,9 +21,14 @@ import javax.net.ssl.TrustManager;
  *
  * @param clientAuthorities authorities that must have signed client certificates; those of the system if empty
  */
-public record TlsMaterial(Credentials credentials, List<X509Certificate> clientAuthorities) {
+public record TlsMaterial(Credentials credentials, TrustPath path, List<X509Certificate> clientAuthorities) {
     public TlsMaterial {
         clientAuthorities = List.copyOf(clientAuthorities);
+    }
+
+    /** A node cannot know which CAs its clients trust, so it assumes those of the system. */
+    TlsMaterial(Credentials credentials, List<X509Certificate> clientAuthorities) {
+        this(credentials, TrustPath.of(credentials.chain(), List.of()), clientAuthorities);
     }
 
     /** Returns a context for servers, which treats client certificates as the configuration says. */

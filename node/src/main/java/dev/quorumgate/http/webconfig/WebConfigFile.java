@@ -2,13 +2,14 @@ package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.common.text.Problems;
-import dev.quorumgate.common.tls.Credentials;
 import dev.quorumgate.common.tls.FileWatcher;
 import dev.quorumgate.common.tls.SmallFile;
+import dev.quorumgate.common.tls.TrustPath;
 import dev.quorumgate.common.yaml.Place;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -73,10 +74,10 @@ public final class WebConfigFile implements Closeable {
         return problem;
     }
 
-    /** A warning if the certificate in use has expired. */
+    /** A warning if the certificate in use is not valid now. */
     public Optional<String> expiryWarning() {
         return state.tls()
-                .flatMap(tls -> tls.credentials().expiredMessage())
+                .flatMap(tls -> tls.path().problemAt(Instant.now()))
                 .map(message ->
                         "--web.config.file: " + message + ", so clients that verify it cannot connect; renew it");
     }
@@ -178,21 +179,33 @@ public final class WebConfigFile implements Closeable {
     }
 
     /**
-     * An expired certificate never replaces a valid one, but new client CAs still apply, because they may revoke access. Without a valid
-     * certificate, the expired one is served: clients that skip verification accept it.
+     * A certificate outside its validity period never replaces a valid one, but new client CAs still apply, because they may revoke access. Without a valid
+     * certificate, the new one is served: clients that skip verification accept it.
      */
     private TlsMaterial keepValidCertificate(TlsMaterial loaded, PemSource source, Problems<Place> problems) {
-        Optional<String> expired = loaded.credentials().expiredMessage();
-        Optional<Credentials> valid = state.tls()
-                .map(TlsMaterial::credentials)
-                .filter(current -> current.expiredMessage().isEmpty());
-        if (expired.isEmpty() || valid.isEmpty()) {
+        if (state.tls().isEmpty()) {
             return loaded;
         }
-        problems.add(
-                source.place(),
-                expired.get() + "; replace "
-                        + source.file().map(path -> "'" + path + "'").orElse("it"));
-        return new TlsMaterial(valid.get(), loaded.clientAuthorities());
+        TlsMaterial current = state.tls().get();
+        TrustPath before = current.path();
+        TrustPath next = TrustPath.to(List.of(before.authority()), loaded.path().certificates());
+        Instant now = Instant.now();
+        if (!before.isValidAt(now) || !next.authority().equals(before.authority())) {
+            // Clients may trust a CA in the middle of either chain, so only the leaves are certain to matter.
+            before = new TrustPath(List.of(before.leaf()));
+            next = new TrustPath(List.of(next.leaf()));
+        }
+        Optional<String> invalid = next.problemAt(now);
+        if (invalid.isEmpty() || !before.isValidAt(now)) {
+            return loaded;
+        }
+        String name = source.file().map(path -> "'" + path + "'").orElse("it");
+        if (now.isAfter(next.expiry())) {
+            problems.add(source.place(), invalid.get() + "; replace " + name);
+        } else {
+            problems.add(source.place(), invalid.get() + "; the node loads " + name + " at that time");
+            watcher.reloadAt(next.start());
+        }
+        return new TlsMaterial(current.credentials(), current.path(), loaded.clientAuthorities());
     }
 }

@@ -3,10 +3,12 @@ package dev.quorumgate.http.webconfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.common.tls.DatedCertificate;
 import dev.quorumgate.http.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,55 @@ class WebConfigFileTest {
                     .containsExactly("TLSv1.3"));
             assertThat(config.problem()).isEmpty();
         }
+    }
+
+    @Tag("slow")
+    @Test
+    void rejectsAnExpiredIntermediateButNotAnExpiredCrossCertificate(@TempDir Path directory) throws Exception {
+        DatedCertificate root = DatedCertificate.root("root");
+        DatedCertificate intermediate = root.issue("intermediate", 3);
+        root.write(directory, intermediate.issue("old", 300), intermediate);
+        try (WebConfigFile config = follow(directory)) {
+            assertThat(config.state().tls().orElseThrow().path().expiry()).isEqualTo(intermediate.expiry());
+
+            root.write(directory, intermediate.issue("new", 300), root.reissue(intermediate, -1));
+            await().until(() -> config.problem().toString().contains("CN=intermediate expired on"));
+            assertThat(subject(config)).isEqualTo("CN=old");
+
+            root.write(
+                    directory,
+                    intermediate.issue("new", 300),
+                    intermediate,
+                    DatedCertificate.root("retired").reissue(root, -1));
+            await().until(() -> subject(config).equals("CN=new"));
+
+            root.write(directory, intermediate.issue("expired", -1), intermediate);
+            await().until(() -> config.problem().toString().contains("CN=expired expired on"));
+            assertThat(subject(config)).isEqualTo("CN=new");
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void servesAnEarlyCertificateOnlyOnceItIsValid(@TempDir Path directory) throws Exception {
+        DatedCertificate root = DatedCertificate.root("root");
+        root.write(directory, root.issue("old", 30));
+        try (WebConfigFile config = follow(directory)) {
+            DatedCertificate early = root.issueFrom("early", Instant.now().plusSeconds(3));
+
+            root.write(directory, early);
+
+            await().until(() -> subject(config).equals("CN=early"));
+            assertThat(early.certificate().getNotBefore()).isInThePast();
+            assertThat(config.problem()).isEmpty();
+        }
+    }
+
+    private static WebConfigFile follow(Path directory) throws IOException {
+        WebConfigFile config = WebConfigFile.open(Optional.of(Files.writeString(
+                directory.resolve("web.yml"), "tls_server_config: {cert_file: tls.crt, key_file: tls.key}")));
+        config.follow();
+        return config;
     }
 
     private static String subject(WebConfigFile config) {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -113,8 +114,12 @@ public abstract class Verb implements Callable<Integer> {
 
     /** Trust in servers whose certificates are signed by the authorities in that file. */
     protected final SSLContext authorities(String flag, Path file) throws IOException, GeneralSecurityException {
+        return Authorities.clientContext(certificates(flag, file));
+    }
+
+    protected final List<X509Certificate> certificates(String flag, Path file) throws IOException {
         try {
-            return Authorities.clientContext(Pem.certificates(read(flag, file)));
+            return Pem.certificates(read(flag, file));
         } catch (InvalidPemException e) {
             throw usage(flag + ": '" + file + "' " + e.getMessage());
         }

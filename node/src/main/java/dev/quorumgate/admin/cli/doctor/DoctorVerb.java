@@ -14,6 +14,7 @@ import dev.quorumgate.proto.admin.StatusRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -96,10 +96,10 @@ public final class DoctorVerb extends OnlineVerb {
         } catch (CliException e) {
             unanswered = Optional.of(e);
         }
-        SSLContext trust =
-                httpAuthorities == null ? SSLContext.getDefault() : authorities("--http-ca-file", httpAuthorities);
+        List<X509Certificate> authorities =
+                httpAuthorities == null ? List.of() : certificates("--http-ca-file", httpAuthorities);
         HttpCheck http =
-                new HttpCheck(trust, status.map(StatusReply::getClusterId).orElse(""), silent, findings);
+                new HttpCheck(authorities, status.map(StatusReply::getClusterId).orElse(""), silent, findings);
         for (String url : urls) {
             http.run(url, endpoints.left().dividedBy(urls.size()));
         }

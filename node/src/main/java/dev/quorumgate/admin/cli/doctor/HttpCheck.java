@@ -3,7 +3,9 @@ package dev.quorumgate.admin.cli.doctor;
 import dev.quorumgate.admin.cli.base.HttpRequests;
 import dev.quorumgate.admin.cli.base.JvmProxy;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.tls.Authorities;
 import dev.quorumgate.common.tls.CertificateProbe;
+import dev.quorumgate.common.tls.TrustPath;
 import dev.quorumgate.http.auth.MembershipHeaders;
 import java.io.IOException;
 import java.net.URI;
@@ -17,10 +19,12 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -40,16 +44,19 @@ final class HttpCheck {
     private static final int REQUESTS = 30;
 
     private final SSLContext trust;
+    private final List<X509Certificate> authorities;
     private final String clusterId;
     private final SilentMembers silent;
     private final Findings findings;
 
     /**
-     * @param trust for {@code https}
+     * @param authorities the CAs for {@code https}; those of the system if empty
      * @param clusterId empty if it is not known
      */
-    HttpCheck(SSLContext trust, String clusterId, SilentMembers silent, Findings findings) {
-        this.trust = trust;
+    HttpCheck(List<X509Certificate> authorities, String clusterId, SilentMembers silent, Findings findings)
+            throws GeneralSecurityException {
+        this.trust = authorities.isEmpty() ? SSLContext.getDefault() : Authorities.clientContext(authorities);
+        this.authorities = authorities;
         this.clusterId = clusterId;
         this.silent = silent;
         this.findings = findings;
@@ -76,8 +83,12 @@ final class HttpCheck {
         try {
             HttpResponse<String> answer = send(trust, request, maxWait);
             Optional<SSLSession> session = answer.sslSession();
-            if (session.isPresent() && session.get().getPeerCertificates()[0] instanceof X509Certificate served) {
-                checkCertificate(url, served);
+            if (session.isPresent()) {
+                checkCertificate(
+                        url,
+                        Stream.of(session.get().getPeerCertificates())
+                                .map(X509Certificate.class::cast)
+                                .toList());
             }
             Set<String> foreign = foreignNodes(request, answer, begun + maxWait.toNanos() / 2);
             if (!foreign.isEmpty()) {
@@ -113,7 +124,8 @@ final class HttpCheck {
     }
 
     /** No node knows the certificate of a load balancer, so no other check sees it. */
-    private void checkCertificate(String url, X509Certificate served) {
+    private void checkCertificate(String url, List<X509Certificate> chain) {
+        X509Certificate served = TrustPath.of(chain, authorities).firstToExpire();
         new CertificateCheck(url, Instant.now(), findings)
                 .served(
                         served.getSubjectX500Principal().getName(),
@@ -127,7 +139,7 @@ final class HttpCheck {
         try {
             send(probe.context(), HttpRequests.to(URI.create(url)), maxWait);
         } catch (IOException | GeneralSecurityException expected) {
-            probe.certificate().ifPresent(served -> checkCertificate(url, served));
+            probe.chain().ifPresent(served -> checkCertificate(url, served));
         }
     }
 

@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import javax.net.ssl.SSLContext;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,7 +28,7 @@ class HttpCheckTest {
         server.start();
         Findings findings = new Findings();
         try {
-            new HttpCheck(SSLContext.getDefault(), "", new SilentMembers(StatusReply.getDefaultInstance()), findings)
+            new HttpCheck(List.of(), "", new SilentMembers(StatusReply.getDefaultInstance()), findings)
                     .run("http://127.0.0.1:" + server.getAddress().getPort(), Duration.ofSeconds(30));
         } finally {
             server.stop(0);

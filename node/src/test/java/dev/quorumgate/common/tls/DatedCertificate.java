@@ -1,0 +1,92 @@
+package dev.quorumgate.common.tls;
+
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Date;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
+/** A certificate with its key, for chains whose validity periods a test sets to the second. */
+public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
+    public static DatedCertificate root(String name) throws Exception {
+        KeyPair keys = newKeys();
+        X500Principal subject = new X500Principal("CN=" + name);
+        return sign(subject, keys, subject, keys, inDays(-100), inDays(1000));
+    }
+
+    /** @param days until it expires; negative for an expired one */
+    public DatedCertificate issue(String name, int days) throws Exception {
+        return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), inDays(-100), inDays(days));
+    }
+
+    public DatedCertificate issueFrom(String name, Instant start) throws Exception {
+        return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), start, inDays(300));
+    }
+
+    /** Signs the name and the key of another certificate, as for a renewal or a cross-certificate. */
+    public DatedCertificate reissue(DatedCertificate other, int days) throws Exception {
+        return sign(subject(), keys, other.subject(), other.keys, inDays(-100), inDays(days));
+    }
+
+    public Instant expiry() {
+        return certificate.getNotAfter().toInstant();
+    }
+
+    /** Writes {@code tls.crt}, {@code tls.key} and {@code ca.crt}, with this certificate as the CA. */
+    public PemFiles write(Path directory, DatedCertificate... chain) throws Exception {
+        StringBuilder text = new StringBuilder();
+        for (DatedCertificate each : chain) {
+            text.append(pem("CERTIFICATE", each.certificate.getEncoded()));
+        }
+        return new PemFiles(
+                Files.writeString(directory.resolve("tls.crt"), text),
+                Files.writeString(
+                        directory.resolve("tls.key"),
+                        pem("PRIVATE KEY", chain[0].keys.getPrivate().getEncoded())),
+                Files.writeString(directory.resolve("ca.crt"), pem("CERTIFICATE", certificate.getEncoded())));
+    }
+
+    private X500Principal subject() {
+        return certificate.getSubjectX500Principal();
+    }
+
+    private static DatedCertificate sign(
+            X500Principal issuer, KeyPair issuerKeys, X500Principal subject, KeyPair keys, Instant start, Instant end)
+            throws Exception {
+        X509CertificateHolder signed = new JcaX509v3CertificateBuilder(
+                        issuer,
+                        BigInteger.valueOf(end.toEpochMilli()),
+                        Date.from(start),
+                        Date.from(end),
+                        subject,
+                        keys.getPublic())
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                .build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuerKeys.getPrivate()));
+        return new DatedCertificate(new JcaX509CertificateConverter().getCertificate(signed), keys);
+    }
+
+    private static KeyPair newKeys() throws Exception {
+        return KeyPairGenerator.getInstance("EC").generateKeyPair();
+    }
+
+    private static Instant inDays(int days) {
+        return Instant.now().plus(Duration.ofDays(days));
+    }
+
+    private static String pem(String type, byte[] der) {
+        return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(der) + "\n-----END " + type
+                + "-----\n";
+    }
+}
