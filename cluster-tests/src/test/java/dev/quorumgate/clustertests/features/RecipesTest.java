@@ -18,7 +18,6 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,9 +69,11 @@ class RecipesTest {
         void run(String address, int code, Path parent) throws Exception {
             Path folder = Files.createTempDirectory(parent, "job");
             Path job = Files.writeString(
-                    folder.resolve("backup.sh"),
+                    folder.resolve("source"),
                     "#!/bin/sh\ndate +%s%3N >\"$TMPDIR/started\"\necho some output\nexit " + code);
-            Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwx------"));
+            // A parallel fork can inherit a file that this JVM writes, and running it then fails with "Text file busy".
+            Shell.require(List.of(
+                    "install", job.toString(), folder.resolve("backup.sh").toString()));
             List<String> command = new ArrayList<>(shell);
             command.addAll(List.of("-c", withAddress(script, address)));
 
