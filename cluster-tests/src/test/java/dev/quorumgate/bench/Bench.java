@@ -58,6 +58,7 @@ public final class Bench {
             case "--aggregation" -> AggregationBench.run(plan);
             case "--otlp" -> OtlpBench.run(plan);
             case "--old-runs" -> new OldRunsBench(plan, columns(usual, baseline, usual)).run();
+            case "--failover" -> FailoverBench.run(plan);
             case "--growth" -> GrowthBench.run(plan);
             default -> throw new IllegalArgumentException("unknown argument: " + part);
         };

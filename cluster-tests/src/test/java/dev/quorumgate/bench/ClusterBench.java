@@ -1,6 +1,5 @@
 package dev.quorumgate.bench;
 
-import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.SlowDisk;
 import java.io.IOException;
@@ -38,7 +37,6 @@ final class ClusterBench {
                 }
                 new Pair(plan, table, nodes, etcd).pushes("slow disk, warm");
             }
-            killLeaders(nodes);
         }
         try (TestRun run = new TestRun(Path.of("bench/three-slow"))) {
             cold("slow disk, ", ours, QuorumgateSubject.start(run, 3, slowDisk));
@@ -100,17 +98,5 @@ final class ClusterBench {
 
     private String coldRow(String condition) {
         return "pushes/s, %sfirst %.0f s".formatted(condition, plan.seconds(COLD_SECONDS));
-    }
-
-    private void killLeaders(QuorumgateSubject nodes) throws IOException, InterruptedException {
-        for (int round = 0; round < plan.rounds(); round++) {
-            ClusterNode leader = nodes.cluster().leader();
-            long killed = System.nanoTime();
-            leader.kill();
-            new PushLoad(nodes, 1).fill(1);
-            table.add("from the kill of the leader to the next push, s", ours, (System.nanoTime() - killed) / 1e9);
-            leader.start();
-            nodes.cluster().awaitAllReady();
-        }
     }
 }

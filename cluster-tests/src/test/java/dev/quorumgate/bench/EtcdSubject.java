@@ -1,22 +1,29 @@
 package dev.quorumgate.bench;
 
 import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 
 /** Three members of etcd. They get each push as the value of a key, through their HTTP API, so that all subjects have the same client. */
-record EtcdSubject(List<InetSocketAddress> addresses, List<Long> pids) implements Subject {
+record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processes) implements Subject {
     private static final String URL = "http://127.0.0.1:";
 
     /** @param prefix of the command of each member */
     static Subject start(TestRun run, List<String> prefix) throws IOException, InterruptedException {
+        return startEach(run, Collections.nCopies(3, prefix));
+    }
+
+    static EtcdSubject startEach(TestRun run, List<List<String>> prefixes) throws IOException, InterruptedException {
         List<Integer> peerPorts = List.of(FreePorts.take(), FreePorts.take(), FreePorts.take());
         String members = String.join(
                 ",",
@@ -25,11 +32,11 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<Long> pids) implement
                         .toList());
         String program = ClientTools.peer("etcd").toString();
         List<InetSocketAddress> addresses = new ArrayList<>();
-        List<Long> pids = new ArrayList<>();
+        List<NodeProcess> processes = new ArrayList<>();
         for (int peerPort : peerPorts) {
             String name = "etcd-" + peerPort;
             int port = FreePorts.take();
-            List<String> command = new ArrayList<>(prefix);
+            List<String> command = new ArrayList<>(prefixes.get(processes.size()));
             command.addAll(List.of(
                     program,
                     "--name=" + name,
@@ -43,11 +50,29 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<Long> pids) implement
             NodeProcess process = run.process(name, command);
             process.start();
             addresses.add(Subject.loopback(port));
-            pids.add(process.pid());
+            processes.add(process);
         }
-        Subject subject = new EtcdSubject(addresses, pids);
+        EtcdSubject subject = new EtcdSubject(addresses, processes);
         subject.awaitReady("/health");
         return subject;
+    }
+
+    /** The position of the leader in the lists. */
+    int leader() throws IOException, InterruptedException {
+        for (int i = 0; i < addresses.size(); i++) {
+            if (new Gateway(URI.create(URL + addresses.get(i).getPort()))
+                    .get("/metrics")
+                    .text()
+                    .contains("etcd_server_is_leader 1")) {
+                return i;
+            }
+        }
+        throw new IOException("etcd has no leader");
+    }
+
+    @Override
+    public List<Long> pids() {
+        return processes.stream().map(NodeProcess::pid).toList();
     }
 
     @Override

@@ -32,7 +32,7 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         return start(builder, setup.launcher(), SocketFactory.getDefault());
     }
 
-    private static QuorumgateSubject start(TestCluster.Builder builder, Path launcher, SocketFactory sockets)
+    static QuorumgateSubject start(TestCluster.Builder builder, Path launcher, SocketFactory sockets)
             throws IOException, InterruptedException {
         QuorumgateSubject subject = new QuorumgateSubject(
                 builder.program(temporary -> List.of(launcher.toString(), "serve"))

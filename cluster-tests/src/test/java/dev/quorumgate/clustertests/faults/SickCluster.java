@@ -119,15 +119,18 @@ final class SickCluster {
         return cluster.except(victim).get(0);
     }
 
-    /** The warnings and errors of {@code doctor}, asked at this member. */
-    List<String> findings(ClusterNode asked) throws IOException, InterruptedException {
-        Cli.Result result = Cli.of(run, List.of(asked.address().admin()))
+    Cli cli(ClusterNode asked) {
+        return Cli.of(run, List.of(asked.address().admin()))
                 .with("QUORUMGATE_TLS_CA_FILE", certificates.authority().toString())
                 .with(
                         "QUORUMGATE_TLS_CERT_FILE",
                         certificates.certificate(OPERATOR).toString())
-                .with("QUORUMGATE_TLS_KEY_FILE", certificates.key(OPERATOR).toString())
-                .run("doctor", "-o", "json", "--timeout=10s");
+                .with("QUORUMGATE_TLS_KEY_FILE", certificates.key(OPERATOR).toString());
+    }
+
+    /** The warnings and errors of {@code doctor}, asked at this member. */
+    List<String> findings(ClusterNode asked) throws IOException, InterruptedException {
+        Cli.Result result = cli(asked).run("doctor", "-o", "json", "--timeout=10s");
         assertThat(result.out()).as("doctor ended with %s", result).isNotBlank();
         return result.json().getAsJsonArray("findings").asList().stream()
                 .filter(each ->

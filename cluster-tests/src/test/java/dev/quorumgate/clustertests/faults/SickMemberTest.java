@@ -9,6 +9,7 @@ import dev.quorumgate.clustertests.harness.ClassArchive;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +92,8 @@ class SickMemberTest {
                         fsync(4000, 300, 300).mayFail(8),
                         fsync(4000, 0, 600).mayFail(12),
                         fsync(4000, 600, 600).mayFail(12),
+                        // The leader's disk hangs.
+                        fsync(3_600_000, 600, 600).mayFail(14),
                         fsync(0, 4000, 0),
                         fsync(600, 600, 600).thenKill(Place.OTHER),
                         fsync(1500, 0, 0).thenKill(Place.OTHER),
@@ -118,8 +120,7 @@ class SickMemberTest {
     @MethodSource("degradations")
     void aDegradedClusterKeepsServing(Degradation fault, TestRun run) throws Exception {
         SickCluster cluster = healthyCluster(run);
-        List<ClusterNode> nodes = new ArrayList<>(cluster.nodes().followers());
-        nodes.add(0, cluster.nodes().leader());
+        List<ClusterNode> nodes = leaderFirst(cluster);
         String row = "row" + ++loads + "-";
         List<TimedPushes> targets = Stream.concat(
                         Stream.of(new TimedPushes(row + "HAProxy", cluster.balancer())),
@@ -241,21 +242,42 @@ class SickMemberTest {
         passed = true;
     }
 
-    @Test
-    void doctorNamesTheDisksIfTheyAreTooSlowForAnElection(TestRun run) throws Exception {
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("elections")
+    void electsALeader(Election election, TestRun run) throws Exception {
         SickCluster cluster = healthyCluster(run);
-        ClusterNode leader = cluster.nodes().leader();
-        Faults.Step heal = cluster.begin(fsync(600, 600, 600), cluster.nodes().all());
+        List<ClusterNode> nodes = leaderFirst(cluster);
+        TimedPushes before = new TimedPushes("row" + ++loads, cluster.balancer());
+        Faults.Step heal = cluster.begin(election.disks(), nodes);
+        pushEachSecond(List.of(before), Election.SETTLING);
 
-        leader.kill();
+        Instant begun = Instant.now();
+        election.cause(nodes, cluster.cli(Place.LEADER.in(nodes)));
+        Gateway survivor = Place.OTHER.in(nodes).gateway();
+        Waiting.until(
+                "a push is stored",
+                () -> survivor.isReady()
+                        && survivor.push("/job/elected", "m 1\n").status() == 200);
+        run.note("%s: the first push was stored after %d ms".formatted(election, millisSince(begun)));
 
-        assertThat(awaitFinding(cluster, leader, ".*NO_LEADER.*").toString())
-                .contains("elections fail because disks are slow", "--raft.election-timeout=3s")
-                .doesNotContain("recover plan");
         heal.take();
-        leader.start();
+        cluster.nodes().startAll();
         cluster.nodes().awaitAllReady();
+        assertThat(Exposition.parse(cluster.nodes().awaitEqualStates().text())
+                        .samples()
+                        .keySet())
+                .containsAll(before.awaitAcknowledged());
         passed = true;
+    }
+
+    static Stream<Election> elections() {
+        return Election.ALL.stream().filter(SickMemberTest::isSelected);
+    }
+
+    private static List<ClusterNode> leaderFirst(SickCluster cluster) {
+        List<ClusterNode> nodes = new ArrayList<>(cluster.nodes().followers());
+        nodes.add(0, cluster.nodes().leader());
+        return nodes;
     }
 
     @AfterEach

@@ -49,9 +49,9 @@ class FsyncTest {
     @Test
     void aPushWaitsForTheFsyncOfAQuorum(TestRun run) throws Exception {
         FaultyDisks disks = FaultyDisks.create(run);
-        TestCluster.Builder builder = run.cluster().flags(SHORT_TIMEOUT, TestCluster.NO_ELECTION);
-        List.of("n1", "n2", "n3").forEach(name -> builder.prefixOf(name, disks.prefix(name)));
-        TestCluster cluster = builder.start();
+        TestCluster cluster = disks.under(run.cluster())
+                .flags(SHORT_TIMEOUT, TestCluster.NO_ELECTION)
+                .start();
 
         for (ClusterNode healthy : cluster.all()) {
             assertPushWaitsFor(cluster.except(healthy), cluster.leader(), disks);

@@ -92,11 +92,10 @@ class PowerLossTest {
 
         Site(TestRun run, int nodes) throws Exception {
             syncs = FaultyDisks.create(run);
-            TestCluster.Builder builder = run.cluster()
+            cluster = syncs.under(run.cluster())
                     .nodes(nodes)
-                    .flags("--raft.snapshot-entries=40", "--raft.snapshot-log-size=256KiB", "--storage.reserve=16MiB");
-            List.of("n1", "n2", "n3").forEach(name -> builder.prefixOf(name, syncs.prefix(name)));
-            cluster = builder.build();
+                    .flags("--raft.snapshot-entries=40", "--raft.snapshot-log-size=256KiB", "--storage.reserve=16MiB")
+                    .build();
             for (ClusterNode node : cluster.all()) {
                 disks.add(LoopDisk.under(run, node));
             }

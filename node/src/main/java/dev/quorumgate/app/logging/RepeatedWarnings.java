@@ -26,7 +26,8 @@ final class RepeatedWarnings extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {
         // A leader resends a rejected snapshot several times a second, and Ratis logs an error each time.
-        boolean isFailedSnapshot = event.getLevel().equals(Level.ERROR) && event.getLoggerName().endsWith(".SnapshotInstallationHandler");
+        boolean isFailedSnapshot =
+                event.getLevel().equals(Level.ERROR) && event.getLoggerName().endsWith(".SnapshotInstallationHandler");
         return (isWarningOfRatis(event) || isFailedSnapshot) && isRepeated(kind(event), event.getTimeStamp())
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;

@@ -94,7 +94,8 @@ public final class HealthWatch implements Closeable {
                 rule.isAside(),
                 links.unreachable(others),
                 diskWait,
-                others.isEmpty() ? Duration.ZERO : sync);
+                others.isEmpty() ? Duration.ZERO : sync,
+                FailoverRule.quorumSyncLatency(others, voters));
         node.setParticipation(now);
         lasting = rule.isLasting() ? now : Participation.FULL;
     }

@@ -109,9 +109,9 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return text(message.getImpairedBecause());
     }
 
-    /** How long the node needs to store a vote: it syncs a file, and then its directory. */
-    public Duration voteTime() {
-        return Duration.ofMillis(2 * message.getSyncMillis());
+    /** The recent fsync latency of its disk; zero if it reports none. */
+    public Duration syncLatency() {
+        return Duration.ofMillis(message.getSyncMillis());
     }
 
     public boolean cannotReach(NodeId member) {

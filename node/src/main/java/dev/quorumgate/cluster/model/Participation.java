@@ -13,15 +13,17 @@ import java.util.Set;
  * @param unreachable the members to which it cannot connect
  * @param diskWait how long a write has waited for the disk so far
  * @param syncLatency the same, or the time of recent writes if that is longer
+ * @param quorumSyncLatency the fsync latency of the slowest other voter that an election needs
  */
 public record Participation(
         Optional<Impairment> impairment,
         boolean isAside,
         Set<NodeId> unreachable,
         Duration diskWait,
-        Duration syncLatency) {
+        Duration syncLatency,
+        Duration quorumSyncLatency) {
     public static final Participation FULL =
-            new Participation(Optional.empty(), false, Set.of(), Duration.ZERO, Duration.ZERO);
+            new Participation(Optional.empty(), false, Set.of(), Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
     /**
      * A reason why a node cannot do its part.

@@ -117,14 +117,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
      */
     public void start(UUID clusterId) throws IOException {
         RunningRaft raft = RunningRaft.start(
-                clusterId,
-                settings,
-                link,
-                clock,
-                faults,
-                admission,
-                afterUnloading,
-                () -> participation().isAside());
+                clusterId, settings, link, clock, faults, admission, afterUnloading, this::participation);
         leaderPath.open(raft.division, raft.appender, raft.housekeeping::leaderless);
         started.complete(raft);
     }

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.logfile.AppliedMark;
@@ -16,6 +17,7 @@ import dev.quorumgate.cluster.raft.workaround.LastGoodAddresses;
 import dev.quorumgate.cluster.raft.workaround.LostVote;
 import dev.quorumgate.cluster.raft.workaround.RatisPort;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
+import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
 import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -23,7 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -34,9 +36,11 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,15 +56,15 @@ final class RatisStart {
     private final int entryBytesMax;
 
     private final Supplier<GroupStateMachine> stateMachines;
-    private final BooleanSupplier isAside;
+    private final Supplier<Participation> participation;
 
     private RatisStart(
             UUID clusterId,
             RaftSettings settings,
             Supplier<GroupStateMachine> stateMachines,
-            BooleanSupplier isAside,
+            Supplier<Participation> participation,
             int largestEntryBytes) {
-        this.isAside = isAside;
+        this.participation = participation;
         this.stateMachines = stateMachines;
         this.clusterId = clusterId;
         this.settings = settings;
@@ -69,7 +73,7 @@ final class RatisStart {
     }
 
     /** A running server and its state machine. */
-    record Started(RaftServer server, GroupStateMachine stateMachine) {
+    record Started(RaftServer server, GroupStateMachine stateMachine, VotingPeriod voting) {
         void close() throws IOException {
             stateMachine.expectClose();
             server.close();
@@ -114,7 +118,10 @@ final class RatisStart {
      * @throws IOException if the port is in use, or the data folder is damaged or refuses access; the message says which
      */
     static Started start(
-            UUID clusterId, RaftSettings settings, Supplier<GroupStateMachine> stateMachines, BooleanSupplier isAside)
+            UUID clusterId,
+            RaftSettings settings,
+            Supplier<GroupStateMachine> stateMachines,
+            Supplier<Participation> participation)
             throws IOException {
         LastGoodAddresses.install();
         int largest = LogCheck.run(
@@ -127,7 +134,7 @@ final class RatisStart {
                     group,
                     OfflineRaft.in(settings.storage(), clusterId.toString()).lastTerm());
         }
-        RatisStart start = new RatisStart(clusterId, settings, stateMachines, isAside, largest);
+        RatisStart start = new RatisStart(clusterId, settings, stateMachines, participation, largest);
         if (start.mayVote()) {
             return start.once(RatisProperties.of(settings, start.entryBytesMax));
         }
@@ -153,18 +160,25 @@ final class RatisStart {
         OwnLog log = new OwnLog(groupId(), stateMachine);
         RatisPort port = new RatisPort(
                 settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::waitsForItsVote);
+        VotingPeriod voting = new VotingPeriod(() -> participation.get().quorumSyncLatency());
+        // The transport reads this timeout once, for vote requests. Appenders read it later, and keep the shorter one.
+        TimeDuration requestTimeout = RaftServerConfigKeys.Rpc.requestTimeout(properties);
+        RaftServerConfigKeys.Rpc.setRequestTimeout(
+                properties, requestTimeout.add(VotingPeriod.MAX.toSeconds(), TimeUnit.SECONDS));
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RatisPeers.ratis(settings.self().id()))
                 .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
                 .setStateMachine(stateMachine)
                 .setProperties(BoundedAppenders.limitedIn(properties))
-                .setParameters(port.parameters(isAside))
+                .setParameters(port.parameters(() -> participation.get().isAside(), voting))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
+        RaftServerConfigKeys.Rpc.setRequestTimeout(server.getProperties(), requestTimeout);
         log.server = server;
-        Started started = new Started(server, stateMachine);
+        Started started = new Started(server, stateMachine, voting);
         try {
             server.start();
+            voting.install(server.getDivision(groupId()), stateMachine.voteFile());
             requireNoGap(server.getDivision(groupId()), stateMachine);
             return started;
         } catch (IOException | RuntimeException e) {

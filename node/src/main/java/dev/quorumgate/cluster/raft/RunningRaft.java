@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.apply.CommonFormat;
@@ -44,8 +45,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -111,7 +112,7 @@ final class RunningRaft implements Closeable {
                 stateMachine::view,
                 new CommitIndexRequests(division)::ask,
                 settings.scrapeTimeout());
-        this.leadership = new LeadershipTransfer(server, division);
+        this.leadership = new LeadershipTransfer(server, division, started.voting());
         this.membership = new RatisMembership(server, division, link, markers);
         this.waitingNodes = new WaitingNodes(clusterId.toString(), division::members, System::nanoTime);
 
@@ -127,7 +128,12 @@ final class RunningRaft implements Closeable {
                 division::reconnect,
                 System::nanoTime,
                 connections::run);
-        connections.every(watch::periodMillis, watch::check);
+        connections.every(watch::periodMillis, () -> {
+            // Reconnecting would cancel the vote requests in flight.
+            if (!started.voting().isVoting()) {
+                watch.check();
+            }
+        });
         connections.every(ADDRESS_CHECK_MILLIS, new PeerAddresses(server.getDivision(division.groupId()))::update);
         connections.later(QUICK_START_MILLIS, () -> RatisProperties.endQuickStart(server.getProperties(), settings));
         removal.begin(division);
@@ -142,14 +148,14 @@ final class RunningRaft implements Closeable {
             NodeFaults faults,
             WriteAdmission admission,
             Consumer<Groups> afterUnloading,
-            BooleanSupplier isAside)
+            Supplier<Participation> participation)
             throws IOException {
         RemovalWatch removal = new RemovalWatch(clusterId.toString(), settings, link, faults);
         RatisStart.Started started = RatisStart.start(
                 clusterId,
                 settings,
                 () -> new GroupStateMachine(clusterId, settings, clock, removal, admission, afterUnloading),
-                isAside);
+                participation);
         try {
             return new RunningRaft(started, clusterId, settings, link, admission, removal);
         } catch (IOException | RuntimeException e) {

@@ -1,12 +1,12 @@
 package dev.quorumgate.app.logging;
 
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.spi.FilterReply;
 import java.time.Duration;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class RepeatedWarningsTest {
@@ -41,8 +41,10 @@ class RepeatedWarningsTest {
     void aSnapshotThatKeepsFailingIsLoggedOnce() {
         String installer = "org.apache.ratis.server.impl.SnapshotInstallationHandler";
         for (int minute = 0; minute < 2; minute++) {
-            assertThat(passes(installer, Level.ERROR, "n1: installSnapshot failed", minute)).isEqualTo(minute == 0);
-            assertThat(passes(RATIS, Level.WARN, "n1: Failed chunk:" + UUID.randomUUID(), minute)).isEqualTo(minute == 0);
+            assertThat(passes(installer, Level.ERROR, "n1: installSnapshot failed", minute))
+                    .isEqualTo(minute == 0);
+            assertThat(passes(RATIS, Level.WARN, "n1: Failed chunk:" + UUID.randomUUID(), minute))
+                    .isEqualTo(minute == 0);
         }
     }
 

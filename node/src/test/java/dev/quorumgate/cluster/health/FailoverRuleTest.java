@@ -2,9 +2,11 @@ package dev.quorumgate.cluster.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.TestReports;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,7 +25,7 @@ class FailoverRuleTest {
          4000, 300, 300, 1,  6, true
          4000, 300, 300, 1, 20, false
         60000,   5, 600, 1,  6, true
-        60000, 600, 600, 1,  6, false
+        60000, 600, 600, 1,  6, true
         """)
     void aLeaderYieldsOnlyToAnElectionThatHelps(
             int own, int second, int third, int election, int push, boolean yields) {
@@ -36,5 +38,19 @@ class FailoverRuleTest {
 
         assertThat(rule.isWorthIt(Duration.ofMillis(own), false, reports.rows(), 3))
                 .isEqualTo(yields);
+    }
+
+    @Test
+    void aCandidateWaitsForASlowVoterOnlyIfItMayNeedIt() {
+        assertThat(latencyBesideASlowVoter(SampleReport.of("n3"))).hasMillis(5);
+        assertThat(latencyBesideASlowVoter(SampleReport.of("n3").role(RaftStatus.Role.LEADER)))
+                .hasMillis(600);
+        assertThat(latencyBesideASlowVoter(SampleReport.of("n3").impaired())).hasMillis(600);
+    }
+
+    private static Duration latencyBesideASlowVoter(SampleReport fast) {
+        TestReports reports = new TestReports();
+        reports.answer(SampleReport.of("n2").syncMillis(600), fast.syncMillis(5), SampleReport.of("n4"));
+        return FailoverRule.quorumSyncLatency(reports.rows(), 3);
     }
 }

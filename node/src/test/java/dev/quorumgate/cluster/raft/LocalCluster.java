@@ -213,6 +213,7 @@ public final class LocalCluster implements AutoCloseable {
                         true,
                         Set.of(),
                         Duration.ZERO,
+                        Duration.ZERO,
                         Duration.ZERO));
     }
 

@@ -1,6 +1,7 @@
 package dev.quorumgate.clustertests.harness.machine;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,12 @@ public final class FaultyDisks {
     /** The prefix for the command of a node. */
     public List<String> prefix(String node) {
         return List.of("env", "LD_PRELOAD=" + library, "FAULTY_DISK=" + link(node));
+    }
+
+    /** Gives the first three nodes of a cluster such disks. */
+    public TestCluster.Builder under(TestCluster.Builder cluster) {
+        List.of("n1", "n2", "n3").forEach(name -> cluster.prefixOf(name, prefix(name)));
+        return cluster;
     }
 
     /** Each sync waits until {@link #heal}. */

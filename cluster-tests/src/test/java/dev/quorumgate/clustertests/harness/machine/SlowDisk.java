@@ -23,6 +23,11 @@ public final class SlowDisk {
         return prefix("fdatasync", eachSync);
     }
 
+    /** Like {@link #prefix(Duration)}, but also delays {@code fsync}. Unlike {@link FaultyDisks}, this works for Go programs. */
+    public static List<String> prefixForAllSyncs(Duration eachSync) throws IOException, InterruptedException {
+        return eachSync.isZero() ? List.of() : prefix("fsync,fdatasync", eachSync);
+    }
+
     /** Like {@link #prefix(Duration)}, but delays only hard links, which RocksDB makes for a snapshot. */
     public static List<String> prefixForSnapshots(Duration eachLink) throws IOException, InterruptedException {
         return prefix("?link,linkat", eachLink);

@@ -91,12 +91,9 @@ public final class ClusterCheck {
         QuorumSafety quorum = status.getQuorum();
         int before = findings.size();
         boolean hasLeader = !status.getLeader().isEmpty();
-        Optional<SlowElections> slowDisks =
-                silent.costTheMajority() ? Optional.empty() : SlowElections.of(status, silent.voters());
-        slowDisks.ifPresent(found -> found.report(hasLeader, findings));
         if (!hasLeader && (silent.costTheMajority() || isElecting())) {
             silent.addToVoters("no leader has a quorum");
-        } else if (!hasLeader && slowDisks.isEmpty()) {
+        } else if (!hasLeader) {
             findings.error(
                     QUORUM,
                     "cluster",
@@ -118,7 +115,7 @@ public final class ClusterCheck {
             findings.error(QUORUM, "cluster", missingVotes.get(), "promote the non-voters: member promote");
         } else if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
             silent.addToVoters(healthy);
-        } else if (isAtRisk && (hasLeader || slowDisks.isEmpty())) {
+        } else if (isAtRisk) {
             findings.error(
                     QUORUM,
                     "cluster",

@@ -231,6 +231,11 @@ public final class GroupStateMachine extends BaseStateMachine {
         return getLifeCycleState() != LifeCycle.State.RUNNING;
     }
 
+    /** Available once the server has started. */
+    public VoteFile voteFile() {
+        return vote.orElseThrow();
+    }
+
     /** Whether Ratis is blocked because its term cannot be written. */
     public boolean waitsForItsVote() {
         return vote.filter(VoteFile::isWaiting).isPresent();

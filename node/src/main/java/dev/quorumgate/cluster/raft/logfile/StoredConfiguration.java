@@ -44,7 +44,7 @@ public final class StoredConfiguration {
     }
 
     /**
-     * Gives both files the newest configuration before Ratis starts. The log must be intact.
+     * Gives both files the newest members before Ratis starts. The log must be intact.
      *
      * @throws IOException if the members are lost; the message says what to do
      */
@@ -73,7 +73,7 @@ public final class StoredConfiguration {
                     file,
                     newest.get().getIndex());
         }
-        if (!newest.equals(copy)) {
+        if (!newest.map(LogEntryProto::getConfigurationEntry).equals(copy.map(LogEntryProto::getConfigurationEntry))) {
             DurableFile.replace(copyFile, newest.get().toByteArray());
         }
     }

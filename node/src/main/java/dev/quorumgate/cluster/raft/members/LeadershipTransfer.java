@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.raft.ratis.Division;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.workaround.StuckTransfer;
+import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
@@ -45,10 +46,12 @@ public final class LeadershipTransfer implements AutoCloseable {
 
     private final RaftServer server;
     private final Division division;
+    private final VotingPeriod voting;
     private final ClientId clientId = ClientId.randomId();
     private final OwnerThread thread = new OwnerThread("leadership-transfer");
 
-    public LeadershipTransfer(RaftServer server, Division division) {
+    public LeadershipTransfer(RaftServer server, Division division, VotingPeriod voting) {
+        this.voting = voting;
         this.server = server;
         this.division = division;
     }
@@ -129,14 +132,16 @@ public final class LeadershipTransfer implements AutoCloseable {
         if (division.self().equals(to)) {
             return CompletableFuture.completedFuture(division.leader().orElseThrow());
         }
-        long deadline = System.nanoTime() + timeout.toNanos();
+        // A write during a slow election would outdate the log of the new leader, and cause a second election.
+        Duration forVotes = voting.length();
+        long deadline = System.nanoTime() + timeout.plus(forVotes).toNanos();
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 clientId,
                 division.id(),
                 division.groupId(),
                 CallId.getAndIncrement(),
                 to == null ? null : RatisPeers.ratis(to),
-                Math.min(timeout.toMillis(), WITHOUT_WRITES_MAX.toMillis()));
+                Math.min(timeout.toMillis(), WITHOUT_WRITES_MAX.toMillis()) + forVotes.toMillis());
         CompletableFuture<Member> done = new CompletableFuture<>();
         Futures.whenDone(submit(request), (reply, failure) -> {
             Throwable cause = reply == null ? failure : reply.getException();

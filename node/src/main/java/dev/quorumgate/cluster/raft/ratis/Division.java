@@ -267,15 +267,14 @@ public final class Division implements Leadership, LeaderLog {
      * all others, and the others hear from the leader.
      */
     public Map<Member, Boolean> othersWithSilence(Duration timeout) {
-        Predicate<NodeId> isInContact = isReadyLeader()
-                ? followers().stream()
-                        .filter(each -> each.getSilenceMillis() <= timeout.toMillis())
-                        .map(each -> NodeId.of(each.getPeerId()))
+        Predicate<NodeId> isInContact = info().isLeader()
+                ? info().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                        .filter(each -> each.getLastRpcElapsedTimeMs() <= timeout.toMillis())
+                        .map(each -> NodeId.of(each.getId().getId().toStringUtf8()))
                         .collect(Collectors.toSet())::contains
-                : id -> !info().isLeader()
-                        && leaderSilence()
-                                .filter(silence -> silence.compareTo(timeout) <= 0)
-                                .isPresent();
+                : id -> leaderSilence()
+                        .filter(silence -> silence.compareTo(timeout) <= 0)
+                        .isPresent();
         return members().all().stream()
                 .filter(member -> !member.id().equals(self()))
                 .collect(Collectors.toMap(member -> member, member -> !isInContact.test(member.id())));

@@ -78,7 +78,7 @@ public final class RatisProperties {
         // when a node starts, there is no leader that it could disturb
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, FIRST_ELECTION_MIN);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(200));
-        // also limits the time for a vote
+        // for appends; RatisStart gives vote requests more time
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.max(millis(3_000), max));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, millis(10_000));
         // also the time after which a leader that has lost its majority stands for election again; the default is 10 s

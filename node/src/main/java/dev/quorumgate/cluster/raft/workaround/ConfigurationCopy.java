@@ -5,6 +5,7 @@ import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +34,26 @@ public final class ConfigurationCopy {
     /** @param group Ratis's folder of the cluster */
     public ConfigurationCopy(Path group) {
         this.file = DataLayout.current(group).resolve(NAME);
+        this.saved = read();
     }
 
-    /** Copies a configuration that Ratis has just tried to write. */
+    private @Nullable LogEntryProto read() {
+        try {
+            return LogEntryProto.parseFrom(Files.readAllBytes(file));
+        } catch (IOException e) {
+            return null; // the next change writes the file
+        }
+    }
+
+    /**
+     * Copies a configuration that Ratis has just tried to write. Each new leader repeats the same members, and that can
+     * wait for the next snapshot, which saves two fsyncs in every failover.
+     */
     public synchronized void changed(LogEntryProto configuration) {
         latest = configuration;
+        if (saved != null && saved.getConfigurationEntry().equals(configuration.getConfigurationEntry())) {
+            return;
+        }
         try {
             save();
         } catch (IOException e) {

@@ -37,13 +37,14 @@ public final class RatisPort {
     }
 
     /** Returns the parameters of a server that only replicates while {@code isAside} holds. */
-    public Parameters parameters(BooleanSupplier isAside) {
+    public Parameters parameters(BooleanSupplier isAside, VotingPeriod voting) {
         Isolation isolation = Isolation.install(self, isAside);
         Parameters parameters = new Parameters();
         tls.ifPresent(each -> each.set(parameters));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             tls.ifPresent(each -> each.set(builder));
             return builder.intercept(new FollowerAnswers(log))
+                    .intercept(voting)
                     .intercept(new RecipientCheck(self))
                     .intercept(isolation)
                     .intercept(new Gate());

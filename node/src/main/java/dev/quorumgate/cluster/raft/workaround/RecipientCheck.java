@@ -9,11 +9,6 @@ import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
@@ -21,7 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * An empty node, waiting at the address of a member that lost its disk, would receive that member's entries, and its
  * responses would count as that member's.
  */
-final class RecipientCheck implements ServerInterceptor {
+final class RecipientCheck extends RequestFilter {
     private final NodeId self;
 
     RecipientCheck(NodeId self) {
@@ -29,35 +24,12 @@ final class RecipientCheck implements ServerInterceptor {
     }
 
     @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            private boolean refused;
-
-            @Override
-            public void onMessage(Q message) {
-                if (refused) {
-                    return;
-                }
-                Optional<String> meant = addressee(message);
-                if (meant.filter(self.toString()::equals).isPresent()) {
-                    super.onMessage(message);
-                } else {
-                    refused = true;
-                    call.close(
-                            Status.FAILED_PRECONDITION.withDescription(
-                                    "this is member " + self + ", not " + meant.orElse("one without a name")),
-                            new Metadata());
-                }
-            }
-
-            @Override
-            public void onHalfClose() {
-                if (!refused) {
-                    super.onHalfClose();
-                }
-            }
-        };
+    Status check(Object request) {
+        Optional<String> meant = addressee(request);
+        return meant.filter(self.toString()::equals).isPresent()
+                ? Status.OK
+                : Status.FAILED_PRECONDITION.withDescription(
+                        "this is member " + self + ", not " + meant.orElse("one without a name"));
     }
 
     /** The member that a request is meant for; empty if the request does not say it. */

@@ -8,11 +8,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * write has failed, so a full disk empties the file. It does not survive a failed write either: it never repeats the
  * election, and a follower accepts entries in a term that is not on its disk.
  *
- * <p>So a write here does not fail. It waits until it succeeds, and holds the lock of the server meanwhile. For Raft, that
+ * <p>So a write here does not fail. It waits until it succeeds, and blocks the server meanwhile. For Raft, that
  * is the same as a paused process.
  */
 public final class VoteFile implements RaftStorageMetadataFile {
@@ -44,8 +46,10 @@ public final class VoteFile implements RaftStorageMetadataFile {
     private final BooleanSupplier isClosed;
     private volatile RaftStorageMetadata stored;
     private volatile boolean isWaiting;
+    private volatile boolean isWriting;
+    private volatile Consumer<Duration> afterWrite = took -> {};
 
-    private VoteFile(Path file, RaftStorageMetadata stored, BooleanSupplier isClosed) {
+    VoteFile(Path file, RaftStorageMetadata stored, BooleanSupplier isClosed) {
         this.file = file;
         this.stored = stored;
         this.isClosed = isClosed;
@@ -81,22 +85,40 @@ public final class VoteFile implements RaftStorageMetadataFile {
         return isWaiting;
     }
 
+    boolean isWriting() {
+        return isWriting;
+    }
+
+    /** @param listener gets the duration of the successful attempt */
+    void afterEachWrite(Consumer<Duration> listener) {
+        afterWrite = listener;
+    }
+
     @Override
     public RaftStorageMetadata getMetadata() {
         return stored;
     }
 
+    /**
+     * A candidate votes for itself without the lock of the server, so that write can overlap a vote in a later term. The
+     * later term must remain, whichever call comes last.
+     */
     @Override
-    public void persist(RaftStorageMetadata vote) throws IOException {
+    public synchronized void persist(RaftStorageMetadata vote) throws IOException {
         boolean wasInterrupted = false;
-        while (!vote.equals(stored)) {
+        while (!vote.equals(stored) && vote.getTerm() >= stored.getTerm()) {
             wasInterrupted |= Thread.interrupted(); // it would make each attempt fail
             try {
+                isWriting = true;
+                long begun = System.nanoTime();
                 requireRoom();
                 write(file, vote);
                 stored = vote;
+                afterWrite.accept(Duration.ofNanos(System.nanoTime() - begun));
             } catch (IOException e) {
                 pauseAfter(e, vote);
+            } finally {
+                isWriting = false;
             }
         }
         if (isWaiting) {

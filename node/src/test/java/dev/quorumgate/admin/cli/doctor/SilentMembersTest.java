@@ -74,21 +74,13 @@ class SilentMembersTest {
     }
 
     @Test
-    void blamesSlowDisksForFailingElectionsAndSuggestsNoRecovery() {
+    void suggestsNoRecoveryWhileAQuorumIsRunning() {
         StatusReply.Builder status = status(3, 2).clearLeader();
-        status.getMembersBuilder(0)
-                .getReportBuilder()
-                .setSyncMillis(600)
-                .setElectionTimeoutMillis(1000)
-                .addAlarmsBuilder()
-                .setKind(AlarmKind.NO_LEADER);
+        status.getMembersBuilder(0).getReportBuilder().addAlarmsBuilder().setKind(AlarmKind.NO_LEADER);
 
         assertThat(errors(status).toString())
-                .contains("disks are slow", "600 ms on n1", "--raft.election-timeout=3s")
+                .contains("a majority of the voters is running")
                 .doesNotContain("recover plan");
-
-        status.getMembersBuilder(0).getReportBuilder().setElectionTimeoutMillis(3000);
-        assertThat(errors(status).toString()).doesNotContain("disks are slow", "recover plan");
     }
 
     /** The last of the voters is silent. */

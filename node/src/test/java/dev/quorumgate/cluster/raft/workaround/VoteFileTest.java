@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,16 @@ class VoteFileTest {
             assertThat(node.read().byKey().size()).isEqualTo(1);
             assertThat(storedTerm()).isGreaterThan(term + LostVote.SKIPPED_TERMS);
         }
+    }
+
+    @Test
+    void aDelayedVoteDoesNotReplaceThatOfALaterTerm() throws Exception {
+        VoteFile file = new VoteFile(current().resolve(VoteFile.NAME), RaftStorageMetadata.getDefault(), () -> false);
+
+        file.persist(RaftStorageMetadata.valueOf(term + 2, RaftPeerId.valueOf("rival")));
+        file.persist(RaftStorageMetadata.valueOf(term + 1, RaftPeerId.valueOf("self")));
+
+        assertThat(storedTerm()).isEqualTo(term + 2);
     }
 
     private TestNode start() throws IOException {

@@ -1,0 +1,107 @@
+package dev.quorumgate.bench;
+
+import dev.quorumgate.clustertests.faults.Election;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
+import dev.quorumgate.clustertests.harness.machine.SlowDisk;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
+
+/** Measures the time from each {@link Election} event to the first stored write, for three nodes and for etcd. */
+final class FailoverBench {
+    private static final String OURS = Setup.DEFAULT.column(3);
+    private static final long ATTEMPT_MILLIS = 200;
+    private static final byte[] BODY = "m 1\n".getBytes(StandardCharsets.UTF_8);
+
+    private FailoverBench() {}
+
+    static Table run(Plan plan) throws Exception {
+        Table table = new Table("etcd", OURS, "etcd");
+        try (TestRun run = new TestRun(Path.of("bench/failover"))) {
+            FaultyDisks disks = FaultyDisks.create(run);
+            QuorumgateSubject nodes = QuorumgateSubject.start(
+                    disks.under(run.cluster()), Setup.DEFAULT.launcher(), SocketFactory.getDefault());
+            for (int round = 0; round < plan.rounds(); round++) {
+                for (Election election : Election.ALL) {
+                    table.add(election + ", s", OURS, measure(election, nodes, disks));
+                    if (election.event() != Election.Event.LEADER_DRAINED) {
+                        table.add(election + ", s", "etcd", measureEtcd(election));
+                    }
+                }
+            }
+        }
+        return table;
+    }
+
+    private static double measure(Election election, QuorumgateSubject subject, FaultyDisks disks) throws Exception {
+        TestCluster cluster = subject.cluster();
+        List<ClusterNode> nodes = new ArrayList<>(cluster.followers());
+        nodes.add(0, cluster.leader());
+        for (int i = 0; i < nodes.size(); i++) {
+            disks.slowDown(nodes.get(i), Duration.ofMillis(election.syncMillis().get(i)));
+        }
+        TimeUnit.SECONDS.sleep(Election.SETTLING.toSeconds());
+
+        long begun = System.nanoTime();
+        election.cause(nodes, cluster.cli());
+        double seconds =
+                (firstWrite(subject, Subject.loopback(nodes.get(2).address().httpPort())) - begun) / 1e9;
+
+        for (ClusterNode node : nodes) {
+            disks.heal(node);
+        }
+        cluster.startAll();
+        cluster.awaitAllReady();
+        return seconds;
+    }
+
+    /** Its disks are slow from the start. A single slow member starts last, and so becomes a follower. */
+    private static double measureEtcd(Election election) throws Exception {
+        try (TestRun run = new TestRun(Path.of("bench/failover-etcd"))) {
+            List<List<String>> prefixes = new ArrayList<>();
+            for (int millis : election.syncMillis()) {
+                prefixes.add(SlowDisk.prefixForAllSyncs(Duration.ofMillis(millis)));
+            }
+            EtcdSubject etcd = EtcdSubject.startEach(run, prefixes);
+            firstWrite(etcd, etcd.addresses().get(0));
+            int leader = etcd.leader();
+            List<NodeProcess> leaderFirst = new ArrayList<>(etcd.processes());
+            Collections.swap(leaderFirst, 0, leader);
+
+            long begun = System.nanoTime();
+            election.kill(leaderFirst);
+            return (firstWrite(etcd, etcd.addresses().get(leader == 0 ? 2 : 0)) - begun) / 1e9;
+        }
+    }
+
+    /** Returns the {@link System#nanoTime} of the first success. Attempts overlap, because an early one may hang. */
+    private static long firstWrite(Subject subject, InetSocketAddress address) throws Exception {
+        CompletableFuture<Long> stored = new CompletableFuture<Long>().orTimeout(2, TimeUnit.MINUTES);
+        Runnable attempt = () -> {
+            try (RawHttp http = new RawHttp(address, subject.sockets())) {
+                if (http.send(subject.push(0, BODY)).status() == 200) {
+                    stored.complete(System.nanoTime());
+                }
+            } catch (IOException e) {
+                // The server is not listening yet.
+            }
+        };
+        while (!stored.isDone()) {
+            new Thread(attempt, "write").start();
+            TimeUnit.MILLISECONDS.sleep(ATTEMPT_MILLIS);
+        }
+        return stored.get();
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorumgate.clustertests.faults;
+
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * An event after which three members must elect a leader, for {@code SickMemberTest} and the failover benchmark.
+ *
+ * @param syncMillis the fsync latency of the leader, the first follower and the second one
+ */
+public record Election(List<Integer> syncMillis, Event event) {
+    public static final List<Election> ALL = List.of(
+            new Election(List.of(0, 0, 0), Event.LEADER_KILLED),
+            new Election(List.of(600, 600, 600), Event.LEADER_KILLED),
+            new Election(List.of(0, 1500, 0), Event.LEADER_KILLED),
+            new Election(List.of(600, 600, 600), Event.ALL_RESTARTED),
+            new Election(List.of(600, 600, 600), Event.LEADER_DRAINED));
+
+    /** The time between the slowdown and the event, in which a slow follower steps aside. */
+    public static final Duration SETTLING = Duration.ofSeconds(6);
+
+    public enum Event {
+        LEADER_KILLED,
+        ALL_RESTARTED,
+        /** The leader is killed as soon as {@code drain --wait} allows it. */
+        LEADER_DRAINED
+    }
+
+    /** @param nodes the leader first */
+    public void cause(List<ClusterNode> nodes, Cli cli) throws IOException, InterruptedException {
+        if (event == Event.LEADER_DRAINED) {
+            cli.require("drain", nodes.get(0).name(), "--wait=40s");
+        }
+        kill(nodes.stream().map(ClusterNode::process).toList());
+    }
+
+    /** The part of the event that is the same for any server. */
+    public void kill(List<NodeProcess> leaderFirst) throws IOException, InterruptedException {
+        leaderFirst.get(0).kill();
+        if (event == Event.ALL_RESTARTED) {
+            for (NodeProcess each : leaderFirst) {
+                each.end();
+            }
+            for (NodeProcess each : leaderFirst) {
+                each.start();
+            }
+        }
+    }
+
+    Degradation disks() {
+        return Degradation.fsync(syncMillis.get(0), syncMillis.get(1), syncMillis.get(2));
+    }
+
+    @Override
+    public String toString() {
+        return disks() + ", " + event;
+    }
+}
