@@ -125,6 +125,10 @@ class AccessTest {
                         server.put("/api/v1/admin/wipe", "", as("etl")),
                         server.get("/api/v1/status", as("etl")),
                         server.get("/status", as("etl")),
+                        server.put("/-/quit", "", as("etl")),
+                        server.get("/cluster", as("etl")),
+                        server.get("/api/v2/cluster", as("etl")),
+                        server.get("/api/v2/status", as("etl")),
                         server.get("/metrics?collect%5B%5D=node", as("etl"))))
                 .allSatisfy(reply -> {
                     assertThat(reply.status()).isEqualTo(403);

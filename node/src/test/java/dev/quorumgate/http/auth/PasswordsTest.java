@@ -131,6 +131,46 @@ class PasswordsTest {
         assertThat(guesses).allMatch(guess -> guess.getNow(Passwords.Verdict.WRONG) != Passwords.Verdict.RIGHT);
     }
 
+    /** Otherwise a fast rejection would show which users do not exist. */
+    @Test
+    void checksTheSameGuessForEachUnknownUser() throws Exception {
+        check("bob", "guess").get();
+        check("eve", "guess").get();
+
+        assertThat(compared).hasSize(2);
+    }
+
+    @Test
+    void wrongGuessesEvictOnlyEachOtherFromTheCache() throws Exception {
+        check("alice", "right").get();
+        for (int i = 0; i < 1100; i++) {
+            check("alice", "guess " + i).get();
+        }
+        compared.clear();
+
+        check("alice", "right").get();
+        assertThat(compared).isEmpty();
+        check("alice", "guess 0").get();
+        assertThat(compared).hasSize(1);
+    }
+
+    @Test
+    void verifiesTheSaltedHashesOfTheHelmChart() throws Exception {
+        Map<String, Secret> users = Map.of(
+                "alice",
+                new Secret(
+                        "$sha256$0123456789abcdef$e9eee5c51ad6fe0bf06b792c1c2181bad8c087b2b5ec9dc15564702e68d40b41"));
+        try (Passwords real = new Passwords()) {
+            assertThat(real.check(users, credentials("alice", "right"), "").get())
+                    .isEqualTo(Passwords.Verdict.RIGHT);
+            assertThat(real.check(users, credentials("alice", "wrong"), "").get())
+                    .isEqualTo(Passwords.Verdict.WRONG);
+        }
+
+        passwords.check(users, credentials("bob", "right"), "").get();
+        assertThat(compared).singleElement().asString().startsWith("$2y$10$");
+    }
+
     private CompletableFuture<Passwords.Verdict> check(String user, String password) {
         return passwords.check(USERS, credentials(user, password), "10.0.0.1");
     }
