@@ -1,10 +1,12 @@
 package dev.quorumgate.common.tls;
 
+import com.google.common.base.Suppliers;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -12,6 +14,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Certificate authorities for the TLS implementation of the JDK. */
 public final class Authorities {
+    /** Empty if the system's trust store cannot be read. */
+    static final Supplier<List<X509Certificate>> OF_SYSTEM = Suppliers.memoize(Authorities::ofSystem);
+
     private Authorities() {}
 
     /** Trust of a client in servers whose certificates are signed by these authorities. */
@@ -21,8 +26,7 @@ public final class Authorities {
         return context;
     }
 
-    /** Empty if the system's trust store cannot be read. */
-    static List<X509Certificate> ofSystem() {
+    private static List<X509Certificate> ofSystem() {
         try {
             return List.of(trustManager(List.of()).getAcceptedIssuers());
         } catch (GeneralSecurityException e) {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ public final class ReloadingTls implements Closeable {
     private final FileWatcher watcher = new FileWatcher(this::reload);
     private final OwnerThread thread = new OwnerThread("certificates");
 
-    private volatile TrustPath path;
+    private volatile Supplier<TrustPath> path;
     private volatile PeerTrust.AuthorityFile authorities;
     private volatile Optional<String> problem = Optional.empty();
 
@@ -78,11 +79,11 @@ public final class ReloadingTls implements Closeable {
 
     /** The certificate in use. */
     public X509Certificate certificate() {
-        return path.leaf();
+        return path.get().leaf();
     }
 
     public Instant expiry() {
-        return path.expiry();
+        return path.get().expiry();
     }
 
     /** Whether clients that connect to {@code host}, a DNS name or an IP address, accept the certificate. */
@@ -128,10 +129,11 @@ public final class ReloadingTls implements Closeable {
         Credentials credentials = PemFiles.credentials(files.certificate(), files.key());
         PeerTrust.AuthorityFile trusted = PeerTrust.AuthorityFile.read(files.authorities());
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
-        TrustPath next =
+        Supplier<TrustPath> next = () ->
                 TrustPath.of(credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
-        if (next.start().isAfter(Instant.now())) {
-            watcher.reloadAt(next.start());
+        Instant start = next.get().start();
+        if (start.isAfter(Instant.now())) {
+            watcher.reloadAt(start);
         }
         try {
             PeerTrust others = PeerTrust.in(() -> trusted);
@@ -148,7 +150,7 @@ public final class ReloadingTls implements Closeable {
 
     private void warnOfItsEnd() {
         Instant end = expiry();
-        String subject = CertificateText.name(path.firstToExpire());
+        String subject = CertificateText.name(path.get().firstToExpire());
         Duration left = Duration.between(Instant.now(), end);
         if (left.isNegative()) {
             logger.error(

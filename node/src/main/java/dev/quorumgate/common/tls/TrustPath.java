@@ -16,26 +16,27 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * A certificate with the intermediates that lead to a trusted CA. It is valid only while all of them are, which defines
- * expiry for metrics, logs, reloads and {@code doctor}. Roots and unneeded cross-certificates in the same file do not
- * count. Issuers are matched by name, and no signature is verified.
+ * expiry for metrics, logs, reloads and {@code doctor}. Other certificates in the same file, such as an unneeded
+ * cross-certificate, do not count. Issuers are matched by name, and no signature is verified.
  *
  * @param certificates the leaf first
  */
 public record TrustPath(List<X509Certificate> certificates) {
-    /** @param authorities the trusted CAs; those of the system if empty */
+    /**
+     * The best path at this moment. Another one may take over when it expires.
+     *
+     * @param authorities the trusted CAs; those of the system if empty
+     */
     public static TrustPath of(List<X509Certificate> chain, List<X509Certificate> authorities) {
         // Loading the system's CAs takes time, and a lone certificate does not need them.
         List<X509Certificate> trusted =
-                authorities.isEmpty() && chain.size() > 1 ? Authorities.ofSystem() : authorities;
+                authorities.isEmpty() && chain.size() > 1 ? Authorities.OF_SYSTEM.get() : authorities;
         return to(trusted.stream().map(X509Certificate::getSubjectX500Principal).toList(), chain);
     }
 
     /** Follows the chain until it reaches one of these CAs, a root, or its end. */
     public static TrustPath to(List<X500Principal> authorities, List<X509Certificate> chain) {
         Set<X500Principal> anchors = new HashSet<>(authorities);
-        chain.stream()
-                .filter(each -> each.getSubjectX500Principal().equals(each.getIssuerX500Principal()))
-                .forEach(root -> anchors.add(root.getSubjectX500Principal()));
         Instant now = Instant.now();
         Comparator<X509Certificate> preference = Comparator.comparing(
                         (X509Certificate each) -> new TrustPath(List.of(each)).isValidAt(now))

@@ -21,14 +21,14 @@ import javax.net.ssl.TrustManager;
  *
  * @param clientAuthorities authorities that must have signed client certificates; those of the system if empty
  */
-public record TlsMaterial(Credentials credentials, TrustPath path, List<X509Certificate> clientAuthorities) {
+public record TlsMaterial(Credentials credentials, List<X509Certificate> clientAuthorities) {
     public TlsMaterial {
         clientAuthorities = List.copyOf(clientAuthorities);
     }
 
     /** A node cannot know which CAs its clients trust, so it assumes those of the system. */
-    TlsMaterial(Credentials credentials, List<X509Certificate> clientAuthorities) {
-        this(credentials, TrustPath.of(credentials.chain(), List.of()), clientAuthorities);
+    public TrustPath path() {
+        return TrustPath.of(credentials.chain(), List.of());
     }
 
     /** Returns a context for servers, which treats client certificates as the configuration says. */

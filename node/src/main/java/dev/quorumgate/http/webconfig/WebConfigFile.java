@@ -206,6 +206,6 @@ public final class WebConfigFile implements Closeable {
             problems.add(source.place(), invalid.get() + "; the node loads " + name + " at that time");
             watcher.reloadAt(next.start());
         }
-        return new TlsMaterial(current.credentials(), current.path(), loaded.clientAuthorities());
+        return new TlsMaterial(current.credentials(), loaded.clientAuthorities());
     }
 }

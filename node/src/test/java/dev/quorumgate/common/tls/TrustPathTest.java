@@ -61,6 +61,14 @@ class TrustPathTest {
     }
 
     @Test
+    void countsACrossCertificateWhileOnlyTheOldRootIsTrusted() throws Exception {
+        DatedCertificate newRoot = DatedCertificate.root("new root");
+        DatedCertificate cross = root.reissue(newRoot, 3);
+
+        assertThat(expiry(newRoot.issue("leaf", 300), cross, newRoot)).isEqualTo(cross.expiry());
+    }
+
+    @Test
     void endsAlthoughTwoCasHaveSignedEachOther() throws Exception {
         DatedCertificate other = root.issue("other", 10);
         List<X509Certificate> chain = Stream.of(root.issue("leaf", 30), other.reissue(root, 20), other)
