@@ -1,5 +1,7 @@
 package dev.quorumgate.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorumgate.clustertests.faults.Election;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.NodeProcess;
@@ -67,7 +69,7 @@ final class FailoverBench {
         return seconds;
     }
 
-    /** Its disks are slow from the start. A single slow member starts last, and so becomes a follower. */
+    /** Its disks are slow from the start. A single slow member takes longest to start, and so becomes a follower. */
     private static double measureEtcd(Election election) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/failover-etcd"))) {
             List<List<String>> prefixes = new ArrayList<>();
@@ -77,6 +79,9 @@ final class FailoverBench {
             EtcdSubject etcd = EtcdSubject.startEach(run, prefixes);
             firstWrite(etcd, etcd.addresses().get(0));
             int leader = etcd.leader();
+            assertThat(election.syncMillis().get(leader))
+                    .as("the fsync latency of etcd's leader")
+                    .isEqualTo(election.syncMillis().get(0));
             List<NodeProcess> leaderFirst = new ArrayList<>(etcd.processes());
             Collections.swap(leaderFirst, 0, leader);
 

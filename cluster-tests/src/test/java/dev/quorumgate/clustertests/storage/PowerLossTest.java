@@ -81,6 +81,8 @@ class PowerLossTest {
                 .hasMessageContaining("[load_value{");
     }
 
+    private record Vote(long term, String candidate) {}
+
     /** A running cluster whose nodes share a power supply. */
     private static final class Site {
         private final Random random = new Random(Long.getLong("power.seed", 1));
@@ -123,9 +125,9 @@ class PowerLossTest {
 
         void cutDuringElection() throws Exception {
             cluster.startAll();
-            List<Long> before = storedTerms();
+            List<Vote> before = storedVotes();
             cutSoonAfter(
-                    () -> anyNodeHas("current/raft-meta.next") || !storedTerms().equals(before));
+                    () -> anyNodeHas("current/raft-meta.next") || !storedVotes().equals(before));
         }
 
         boolean anyNodeHas(String file) {
@@ -138,21 +140,22 @@ class PowerLossTest {
             LoopDisk.cutPower(disks);
 
             long leaderTerm = scenario.lastTerm();
-            assertThat(storedTerms())
-                    .as("members that have stored term %d, which had a leader", leaderTerm)
-                    .filteredOn(term -> term >= leaderTerm)
+            assertThat(storedVotes())
+                    .as("members that have stored a vote in term %d, which had a leader, or a later term", leaderTerm)
+                    .filteredOn(vote -> vote.term() > leaderTerm
+                            || (vote.term() == leaderTerm && !vote.candidate().isEmpty()))
                     .hasSizeGreaterThan(disks.size() / 2);
         }
 
-        private List<Long> storedTerms() throws IOException {
-            List<Long> terms = new ArrayList<>();
+        private List<Vote> storedVotes() throws IOException {
+            List<Vote> votes = new ArrayList<>();
             for (Path directory : raftDirectories) {
                 Properties vote = new Properties();
                 vote.load(new StringReader(Files.readString(directory.resolve("current/raft-meta"))));
                 assertThat(vote).as("the vote in %s", directory).containsKeys("term", "votedFor");
-                terms.add(Long.parseLong(vote.getProperty("term")));
+                votes.add(new Vote(Long.parseLong(vote.getProperty("term")), vote.getProperty("votedFor")));
             }
-            return terms;
+            return votes;
         }
     }
 }

@@ -112,7 +112,7 @@ class SnapshotTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {".*\\.sst", "MANIFEST-.*"})
+    @ValueSource(strings = {".*\\.sst", "MANIFEST-.*", "CURRENT"})
     void aDamagedSnapshotStaysOnTheLeader(String damagedFile, TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .flags(SMALL_SNAPSHOTS)
@@ -131,7 +131,7 @@ class SnapshotTest {
         String healthy = cluster.followers().get(0).name();
         cluster.cli().require("drain", healthy);
         Path file = DamagedFiles.newest(leader.storage().resolve("raft"), damagedFile);
-        DamagedFiles.changeByte(file, Files.size(file) / 3);
+        DamagedFiles.flipBit(file, Files.size(file) * 2 / 3, 0);
 
         away.start();
 

@@ -58,6 +58,7 @@ final class LeaderHandover {
                         isDrained || isCorrupt || voters.stream().anyMatch(other -> bridges(voter, other, tenure)))
                 .filter(voter -> voter.isReady() && voter.impairedBecause().isEmpty())
                 .max(Comparator.comparing((NodeReport voter) -> !voter.has(Alarm.Kind.NOSPACE))
+                        .thenComparing(voter -> !voter.has(Alarm.Kind.CORRUPT))
                         .thenComparing(NodeReport::appliedIndex))
                 .ifPresent(next -> transferTo(next.self().id(), isDrained || isCorrupt));
     }

@@ -161,7 +161,7 @@ final class RatisStart {
         RatisPort port = new RatisPort(
                 settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::waitsForItsVote);
         VotingPeriod voting = new VotingPeriod(() -> participation.get().quorumSyncLatency());
-        // The transport reads this timeout once, for vote requests. Appenders read it later, and keep the shorter one.
+        // The transport reads this timeout once, for votes and other unary calls. Appenders read it later.
         TimeDuration requestTimeout = RaftServerConfigKeys.Rpc.requestTimeout(properties);
         RaftServerConfigKeys.Rpc.setRequestTimeout(
                 properties, requestTimeout.add(VotingPeriod.MAX.toSeconds(), TimeUnit.SECONDS));

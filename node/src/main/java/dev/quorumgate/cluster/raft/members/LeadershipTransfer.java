@@ -92,7 +92,8 @@ public final class LeadershipTransfer implements AutoCloseable {
                 return;
             }
             try {
-                Member leader = transfer(next, AT_STOP).get(AT_STOP.toMillis() * 2, TimeUnit.MILLISECONDS);
+                Member leader = transfer(next, AT_STOP)
+                        .get(AT_STOP.toMillis() * 2 + voting.length().toMillis(), TimeUnit.MILLISECONDS);
                 logger.info("transferred leadership to {}", leader.name());
             } catch (ExecutionException | TimeoutException e) {
                 logger.info("cannot transfer leadership to {}: {}", next.name(), e.getMessage());

@@ -35,10 +35,10 @@ public final class IncomingSnapshots {
     synchronized void accept() throws IOException {
         try {
             Path transfer = transfers().get(0);
-            for (SnapshotFolder snapshot : SnapshotFolder.in(transfer)) {
-                verify(snapshot);
-            }
-            DurableFile.syncAll(transfer);
+            verify(SnapshotFolder.in(transfer).stream()
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("it has no files")));
+            DurableFile.syncAll(directory);
         } catch (IOException e) {
             WorkingCopy.delete(directory);
             throw new IOException("discarded a snapshot from the leader: " + e.getMessage(), e);

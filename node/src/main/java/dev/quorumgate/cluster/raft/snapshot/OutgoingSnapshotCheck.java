@@ -4,6 +4,7 @@ import dev.quorumgate.storage.rocks.CorruptStoreException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,9 @@ public final class OutgoingSnapshotCheck {
     private static final int PAUSE_FACTOR = 100;
 
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+
+    /** Other I/O errors, such as a full disk or too many open files, say nothing about the snapshot. */
+    private static final Pattern UNREADABLE = Pattern.compile("Input/output error|No such file or directory");
 
     private final Checkpoints checkpoints;
     private final SnapshotPins pins;
@@ -36,10 +40,13 @@ public final class OutgoingSnapshotCheck {
         }
         try (PinnedSnapshot snapshot = pins.pin()) {
             snapshot.verify();
-        } catch (CorruptStoreException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            logger.warn("cannot verify the snapshot that another member needs: {}", e.getMessage());
+            String message = String.valueOf(e.getMessage());
+            if (e instanceof CorruptStoreException
+                    || UNREADABLE.matcher(message).find()) {
+                return Optional.of(message);
+            }
+            logger.warn("cannot verify the snapshot that another member needs: {}", message);
         } finally {
             dueNanos = begun + Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (System.nanoTime() - begun));
         }

@@ -106,7 +106,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
     @Override
     public synchronized void persist(RaftStorageMetadata vote) throws IOException {
         boolean wasInterrupted = false;
-        while (!vote.equals(stored) && vote.getTerm() >= stored.getTerm()) {
+        while (isNewer(vote)) {
             wasInterrupted |= Thread.interrupted(); // it would make each attempt fail
             try {
                 isWriting = true;
@@ -128,6 +128,13 @@ public final class VoteFile implements RaftStorageMetadataFile {
         if (wasInterrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Within a term, a vote is final. */
+    private boolean isNewer(RaftStorageMetadata vote) {
+        return vote.getTerm() == stored.getTerm()
+                ? stored.getVotedFor().toString().isEmpty() && !vote.equals(stored)
+                : vote.getTerm() > stored.getTerm();
     }
 
     private void requireRoom() throws IOException {

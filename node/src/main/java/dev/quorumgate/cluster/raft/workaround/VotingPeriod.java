@@ -35,6 +35,7 @@ public final class VotingPeriod extends RequestFilter {
 
     private final Supplier<Duration> quorumSyncLatency;
     private volatile BooleanSupplier isCandidate = () -> false;
+    private volatile BooleanSupplier isLeader = () -> false;
     private volatile BooleanSupplier isStoringVote = () -> false;
     private volatile long endNanos = System.nanoTime();
 
@@ -45,6 +46,7 @@ public final class VotingPeriod extends RequestFilter {
     /** Takes over the timeouts of a server. Ratis has no setting for that, so this uses its private fields. */
     public void install(RaftServer.Division server, VoteFile votes) {
         isCandidate = server.getInfo()::isCandidate;
+        isLeader = server.getInfo()::isLeader;
         isStoringVote = votes::isWriting;
         PrivateField.set(server.getClass(), server, "divisionProperties", new Timeouts(server.properties()));
         AtomicBoolean usesStartupTimeouts = (AtomicBoolean) PrivateField.of(server, "firstElectionSinceStartup");
@@ -74,7 +76,7 @@ public final class VotingPeriod extends RequestFilter {
     }
 
     private int remainingMillis() {
-        return isCandidate.getAsBoolean()
+        return isCandidate.getAsBoolean() || isLeader.getAsBoolean()
                 ? (int) TimeUnit.NANOSECONDS.toMillis(Math.max(0, endNanos - System.nanoTime()))
                 : 0;
     }
@@ -94,14 +96,16 @@ public final class VotingPeriod extends RequestFilter {
 
         @Override
         public int minRpcTimeoutMs() {
-            int extension = remainingMillis();
+            // A leader derives its heartbeat interval from the minimum.
+            int extension = isCandidate.getAsBoolean() ? remainingMillis() : 0;
             extensionOfMinimum.set(extension);
             return configured.minRpcTimeoutMs() + extension;
         }
 
         @Override
         public int maxRpcTimeoutMs() {
-            int extension = extensionOfMinimum.get();
+            // The winner also waits longer for its first heartbeat responses.
+            int extension = Math.max(extensionOfMinimum.get(), remainingMillis());
             extensionOfMinimum.remove();
             return configured.maxRpcTimeoutMs() + extension;
         }

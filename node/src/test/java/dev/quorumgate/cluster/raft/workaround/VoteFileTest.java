@@ -86,8 +86,10 @@ class VoteFileTest {
 
         file.persist(RaftStorageMetadata.valueOf(term + 2, RaftPeerId.valueOf("rival")));
         file.persist(RaftStorageMetadata.valueOf(term + 1, RaftPeerId.valueOf("self")));
+        file.persist(RaftStorageMetadata.valueOf(term + 2, null));
 
         assertThat(storedTerm()).isEqualTo(term + 2);
+        assertThat(current().resolve(VoteFile.NAME)).content().contains("votedFor=rival");
     }
 
     private TestNode start() throws IOException {
