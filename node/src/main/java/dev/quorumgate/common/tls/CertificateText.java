@@ -34,7 +34,8 @@ final class CertificateText {
             }
             if (cause instanceof CertificateNotYetValidException) {
                 return notYetValid(firstMatching(
-                                chain, each -> time(each.getNotBefore()).isAfter(now))) + "; check the clocks";
+                                chain, each -> time(each.getNotBefore()).isAfter(now)))
+                        + "; wait until then, or check the clocks";
             }
             if (cause instanceof CertPathBuilderException) {
                 return "the certificate of " + name + ", issued by "

@@ -31,8 +31,12 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
      */
     public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws InvalidPemException {
         if (!belongTogether(chain.get(0), key)) {
+            boolean isReversed = belongTogether(chain.get(chain.size() - 1), key);
             throw new InvalidPemException("the private key does not belong to the certificate for "
-                    + chain.get(0).getSubjectX500Principal() + "; use the matching key");
+                    + chain.get(0).getSubjectX500Principal()
+                    + (isReversed
+                            ? "; reverse the chain, so that the leaf certificate comes first"
+                            : "; use the matching key"));
         }
         return new Credentials(chain, key);
     }

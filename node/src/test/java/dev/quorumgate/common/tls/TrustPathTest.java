@@ -69,6 +69,16 @@ class TrustPathTest {
     }
 
     @Test
+    void explainsAReversedChain() throws Exception {
+        DatedCertificate leaf = root.issue("leaf", 30);
+
+        assertThatThrownBy(() -> Credentials.of(
+                        List.of(root.certificate(), leaf.certificate()),
+                        leaf.keys().getPrivate()))
+                .hasMessageContaining("reverse the chain");
+    }
+
+    @Test
     void endsAlthoughTwoCasHaveSignedEachOther() throws Exception {
         DatedCertificate other = root.issue("other", 10);
         List<X509Certificate> chain = Stream.of(root.issue("leaf", 30), other.reissue(root, 20), other)

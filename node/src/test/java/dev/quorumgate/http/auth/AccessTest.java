@@ -137,6 +137,18 @@ class AccessTest {
     }
 
     @Test
+    void aPatternGrantsNothingForAKeyThatIsTooLongToMatch() throws IOException {
+        server.rules("access: [{user: ops, may: admin}]");
+        server.put("/metrics/job/etl-long/zone/" + "x".repeat(5000), "m 1\n", as("ops"));
+        server.rules("access: [{user: ops, may: admin}, {user: etl, match: '{job=~\"e[t]l.+\"}', may: scrape}]");
+
+        assertThat(server.get("/api/v2/groups", as("ops")).text()).contains("etl-long");
+        assertThat(server.get("/api/v2/groups", as("etl")).text())
+                .contains("etl-1")
+                .doesNotContain("etl-long");
+    }
+
+    @Test
     void theRightToDeleteRevealsNoGroups() throws IOException {
         server.rules("access: [{user: guest, may: [delete]}]");
 

@@ -115,6 +115,13 @@ public final class ClusterCheck {
             findings.error(QUORUM, "cluster", missingVotes.get(), "promote the non-voters: member promote");
         } else if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
             silent.addToVoters(healthy);
+        } else if (hasLeader && quorum.getTolerance() < 0) {
+            findings.error(
+                    QUORUM,
+                    "cluster",
+                    "there is a leader, but only " + quorum.getSoundVoters() + " of " + quorum.getVoters()
+                            + " voters are healthy",
+                    "resolve the members' problems; the cluster needs no recovery while it has a leader");
         } else if (isAtRisk) {
             findings.error(
                     QUORUM,

@@ -83,6 +83,13 @@ class SilentMembersTest {
                 .doesNotContain("recover plan");
     }
 
+    @Test
+    void reportsNoLossOfQuorumWhileImpairedVotersHaveALeader() {
+        assertThat(errors(status(3, 0)).toString())
+                .contains("there is a leader")
+                .doesNotContain("too few for a quorum");
+    }
+
     /** The last of the voters is silent. */
     private static StatusReply.Builder status(int voters, int healthy) {
         StatusReply.Builder status = StatusReply.newBuilder().setLeader("n1").setAnsweredBy("n1");
