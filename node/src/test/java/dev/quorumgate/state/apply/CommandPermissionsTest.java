@@ -1,0 +1,63 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: the state machine itself denies each write to another team's group. The HTTP checks usually come first, but may
+ * use outdated rules.
+ */
+class CommandPermissionsTest {
+    private static final GroupingKey OWN = TestPushes.key("etl");
+    private static final GroupingKey FOREIGN = TestPushes.key("payroll");
+    private static final StoreLimits LIMITS = StoreLimits.UNLIMITED;
+
+    static Stream<Command> foreignWrites() {
+        Command.Push push = (Command.Push) TestPushes.put(FOREIGN);
+        Command.Push permitted = (Command.Push) TestPushes.put(OWN);
+        return Stream.of(
+                push,
+                new Command.PushGroups(List.of(permitted, push, permitted)),
+                TestPushes.failure(FOREIGN, "invalid"),
+                new Command.NoteRefusal(FOREIGN, "invalid", ""),
+                new Command.Ping(FOREIGN, Command.Signal.EXIT, 1, 0, "", "", JobSettings.NONE, "", true, LIMITS, ""),
+                new Command.Export(
+                        FOREIGN,
+                        List.of(),
+                        Optional.empty(),
+                        List.of(),
+                        0,
+                        false,
+                        RefusedPoints.NONE,
+                        true,
+                        LIMITS,
+                        1000,
+                        ""),
+                new Command.Delete(FOREIGN),
+                new Command.ChangeSeries(FOREIGN, Command.SeriesAction.DELETE, List.of(), OptionalLong.empty(), false),
+                new Command.RestoreSeries(FOREIGN, 1, true, LIMITS));
+    }
+
+    @ParameterizedTest
+    @MethodSource("foreignWrites")
+    void deniesATeamAdmin(Command command) {
+        TestReplica replica = new TestReplica();
+        replica.run(TestRules.set("access: [{user: etl, match: '{job=\"etl\"}', may: admin}]"));
+
+        Outcome outcome = replica.run(new Command.Request(command, List.of("etl"), Optional.empty()));
+
+        assertThat(outcome).isInstanceOf(Outcome.Rejected.class).asString().contains("lacks the right", "payroll");
+    }
+}
