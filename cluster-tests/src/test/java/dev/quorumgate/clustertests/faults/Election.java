@@ -30,7 +30,7 @@ public record Election(List<Integer> syncMillis, Event event) {
         LEADER_DRAINED
     }
 
-    /** @param nodes the leader first */
+    /** Causes the event. The first node must be the leader. */
     public void cause(List<ClusterNode> nodes, Cli cli) throws IOException, InterruptedException {
         if (event == Event.LEADER_DRAINED) {
             cli.require("drain", nodes.get(0).name(), "--wait=40s");

@@ -26,7 +26,7 @@ public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
         return sign(subject, keys, subject, keys, inDays(-100), inDays(1000));
     }
 
-    /** @param days until it expires; negative for an expired one */
+    /** Issues a certificate that expires in this many days, which may be negative. */
     public DatedCertificate issue(String name, int days) throws Exception {
         return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), inDays(-100), inDays(days));
     }
