@@ -26,7 +26,7 @@ public final class JobJudge {
     private final JobReader reader;
     private final Instant now;
 
-    /** A list needs a verdict to sort a job, and again to show it. Keeping only one bounds the memory. */
+    /** A list needs a verdict to sort a job, and again to show it. Keeping the largest halves the cost of a huge job. */
     private @Nullable Verdict largest;
 
     /** @param view has only the groups that the client may scrape */
