@@ -69,6 +69,7 @@ class GuideTest {
             "Change all addresses",
             "Recover deleted groups",
             "Clock skew",
+            "Wrong MTU",
             "Full disk",
             "Compare the data of the members");
 
@@ -150,6 +151,7 @@ class GuideTest {
         cut.rest(OPERATOR);
 
         new Procedure(machines, FAILURES, "Clock skew").rest(OPERATOR);
+        new Procedure(machines, FAILURES, "Wrong MTU").rest("host2");
         new Procedure(machines, "docs/operating/disk-and-memory.md", "Full disk").rest(OPERATOR);
     }
 
