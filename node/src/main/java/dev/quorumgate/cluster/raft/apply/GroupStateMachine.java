@@ -357,6 +357,7 @@ public final class GroupStateMachine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
         snapshotWriter.awaitIdle(); // Ratis replaces the folder of all snapshots next
+        checkpoints.beginReplacement();
     }
 
     /** Called after a snapshot was installed. */

@@ -219,6 +219,11 @@ public final class Checkpoints implements StateMachineStorage {
         incoming().accept();
     }
 
+    /** Rejects copies until a snapshot is loaded again. A copy would lose its files to Ratis, and look damaged. */
+    public synchronized void beginReplacement() {
+        newestSize = Optional.empty();
+    }
+
     /** Writes the renames through to the disk by which Ratis has replaced the folder of all snapshots. */
     public void syncReplacement() throws IOException {
         DurableFile.sync(folder().resolve(".."));

@@ -1,0 +1,36 @@
+package dev.quorumgate.cluster.raft.snapshot;
+
+import org.apache.ratis.util.SizeInBytes;
+import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.Test;
+import org.apache.ratis.server.storage.RaftStorage;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.apache.ratis.server.protocol.TermIndex;
+import java.nio.file.Path;
+import java.io.IOException;
+import org.junit.jupiter.api.io.TempDir;
+class CheckpointsTest {
+    @Test
+    void rejectsCopiesWhileRatisReplacesTheSnapshots(@TempDir Path directory) throws IOException {
+        try (RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(directory.resolve("raft").toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .build()) {
+            storage.initialize();
+            Checkpoints checkpoints = new Checkpoints();
+            checkpoints.init(storage);
+            Checkpoints.Size size = new Checkpoints.Size(0, 0);
+            checkpoints.add(TermIndex.valueOf(1, 7), size, Files::createDirectories);
+
+            checkpoints.beginReplacement();
+            assertThatThrownBy(() -> checkpoints.copyNewest(directory.resolve("during")))
+                    .hasMessageContaining("receiving one");
+
+            checkpoints.loaded(size);
+            assertThat(checkpoints.copyNewest(directory.resolve("after")).index())
+                    .isEqualTo(7);
+        }
+    }
+}
