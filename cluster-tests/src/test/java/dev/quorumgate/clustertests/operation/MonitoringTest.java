@@ -203,6 +203,10 @@ class MonitoringTest {
                         "save",
                         run.folder("backups").resolve("all.qgb").toString(),
                         "--from=n2");
+        // Prometheus may discover its targets seconds apart, and an increase needs an earlier sample.
+        Waiting.until(
+                "all nodes were scraped",
+                () -> open.query("quorumgate_groups_expired_total").size() == 3);
         watched.assertAlertsAndPanels(open, "");
         Waiting.until("the expiry is shown", () -> dashboard.value(open, "Expired groups") >= 1);
 
