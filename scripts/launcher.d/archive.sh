@@ -62,7 +62,7 @@ portable=-XX:-AOTAdapterCaching
 # The endpoints are those of the environment: what an answer needs is loaded too, if there is one.
 train_verb() { make_archive dev.quorumgate.app.Main status --timeout=2s; }
 
-train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # SECONDS of load
+train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # ROUNDS of 2,500 requests
 
 # "quorumgate prepare". Only the optimizing compiler records profiles, and only Java 25 keeps them. Older versions gain too little
 # for the memory that a node's cache takes.
@@ -75,8 +75,8 @@ prepare() {
   ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
   QUORUMGATE_PROFILE=throughput options node
   find_archive node
-  say "training the AOT cache of a node; this takes a minute or two"
-  train_node $((java_version < 25 ? 0 : 30)) || die "$failure" # a longer run makes the cache larger, and all of it stays in memory
+  say "training the AOT cache of a node; this takes a minute or two, and longer on a busy machine"
+  train_node $((java_version < 25 ? 0 : 6)) || die "$failure" # a longer run makes the cache larger, and all of it stays in memory
 }
 
 # Sets $jvm to the options for a kind of start, with its cache if there is one. A command makes its own at the first use. A node

@@ -39,7 +39,9 @@ public final class TrainingRun {
     private static final String HOST = "127.0.0.1";
     private static final int NODES = 3;
     private static final int CLIENTS = 24;
-    private static final int SPARE_SECONDS = 90;
+
+    /** Only ends a run that hangs. On a shared CI runner, a step can take many times its usual half minute. */
+    private static final int STEP_MINUTES_MAX = 30;
 
     /** The password is the name, and its hash has the lowest cost. */
     private static final String USERS =
@@ -54,11 +56,14 @@ public final class TrainingRun {
 
     private TrainingRun() {}
 
-    /** Arguments: an empty folder, and the seconds of load. */
+    /**
+     * Arguments: an empty directory, and the rounds of each client, or 0 to send each kind of request once. The load is
+     * counted and not timed, so that a busy machine trains an equally good cache.
+     */
     public static void main(String[] arguments) {
         try {
             Main.configureNetty();
-            run(Path.of(arguments[0]), Long.parseLong(arguments[1]));
+            run(Path.of(arguments[0]), Integer.parseInt(arguments[1]));
         } catch (IOException
                 | GeneralSecurityException
                 | InvalidConfigException
@@ -73,7 +78,7 @@ public final class TrainingRun {
         Runtime.getRuntime().halt(NodeExitCode.STOPPED.number());
     }
 
-    private static void run(Path folder, long seconds)
+    private static void run(Path folder, int rounds)
             throws IOException, GeneralSecurityException, InvalidConfigException, ExecutionException,
                     InterruptedException {
         SocketFactory https = createCertificates(Files.createDirectories(folder).resolve("tls"));
@@ -85,20 +90,19 @@ public final class TrainingRun {
             Logging.configure(config.log());
             nodes.add(new NodeAssembly(config, new Supervisor(), new ShutdownHook()));
         }
-        inParallel(NODES, 0, node -> nodes.get(node).start());
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        inParallel(seconds == 0 ? NODES : CLIENTS, seconds, number -> {
+        inParallel(NODES, node -> nodes.get(node).start());
+        inParallel(rounds == 0 ? NODES : CLIENTS, number -> {
             int node = number % NODES;
             TrainingClient client = new TrainingClient(
                     node == 2 ? https : SocketFactory.getDefault(),
                     ports.get(node),
                     node == 0 ? "" : LOGIN,
                     number * 1_000_000);
-            do {
+            for (int round = 0; round < Math.max(1, rounds); round++) {
                 client.round();
-            } while (System.nanoTime() - end < 0);
+            }
         });
-        inParallel(NODES, 0, node -> nodes.get(node).closeAtOnce());
+        inParallel(NODES, node -> nodes.get(node).closeAtOnce());
     }
 
     /** Returns the sockets for a client that trusts them. */
@@ -126,6 +130,7 @@ public final class TrainingRun {
                 "--cluster.listen-address=" + HOST + ":" + ports.get(NODES + node),
                 "--admin.listen-address=" + HOST + ":" + ports.get(2 * NODES + node),
                 "--web.config.file=" + folder.resolve("web-" + node + ".yml"),
+                "--raft.election-timeout=5s", // with the default, a starved JVM keeps losing its leader
                 "--storage.reserve=16MiB",
                 "--storage.path=" + folder.resolve("n" + node));
     }
@@ -154,8 +159,7 @@ public final class TrainingRun {
     }
 
     /** Ends at the first failure, since the other nodes would wait forever for one that cannot start. */
-    private static void inParallel(int count, long seconds, Task task)
-            throws ExecutionException, InterruptedException, IOException {
+    private static void inParallel(int count, Task task) throws ExecutionException, InterruptedException, IOException {
         CompletionService<Integer> tasks = new ExecutorCompletionService<>(Executors.newCachedThreadPool());
         var running = IntStream.range(0, count)
                 .mapToObj(number -> tasks.submit(() -> {
@@ -164,9 +168,9 @@ public final class TrainingRun {
                 }))
                 .toList();
         for (int left = running.size(); left > 0; left--) {
-            var ended = tasks.poll(seconds + SPARE_SECONDS, TimeUnit.SECONDS);
+            var ended = tasks.poll(STEP_MINUTES_MAX, TimeUnit.MINUTES);
             if (ended == null) {
-                throw new IOException("a step took longer than " + (seconds + SPARE_SECONDS) + " s");
+                throw new IOException("a step took longer than " + STEP_MINUTES_MAX + " minutes");
             }
             ended.get();
         }

@@ -11,7 +11,6 @@ import javax.net.SocketFactory;
 /** Sends a node of the training run what users send: mostly one push on each new connection. For one thread. */
 public final class TrainingClient {
     private static final int GROUPS = 200;
-    private static final int TIMEOUT_MILLIS = 60_000;
 
     /** A busy machine may answer 503 or 504, which is no reason to stop. */
     private static final Pattern REFUSAL = Pattern.compile("HTTP/1\\.1 (?!20|50[34])\\d+");
@@ -58,7 +57,6 @@ public final class TrainingClient {
 
     private void send(String requests) throws IOException {
         try (Socket socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             socket.getOutputStream().write(requests.getBytes(StandardCharsets.ISO_8859_1));
             String responses = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
