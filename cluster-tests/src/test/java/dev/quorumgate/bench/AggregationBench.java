@@ -6,7 +6,6 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
@@ -46,7 +45,7 @@ final class AggregationBench {
 
     static String run(Plan plan) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/aggregation"))) {
-            QuorumgateSubject node = QuorumgateSubject.start(run, 1, List.of());
+            QuorumgateSubject node = QuorumgateSubject.start(run, 1, Setup.DEFAULT);
             node.cluster().cli().applyRules("rules: [{match: 'job=~\"sum.*\"', aggregate: true}]");
             UnaryOperator<String> counters = gauges -> gauges.replace(" gauge\n", " counter\n");
             IntFunction<String> ownGroup = group -> "batch/instance/host-" + group;

@@ -9,10 +9,18 @@ import java.util.stream.Stream;
 public final class Bench {
     private static final String AGAINST = "--against=";
 
-    private static final List<String> USUAL =
-            List.of("--memory", "--burst", "--short", "--restart", "--cluster", "--throughput", "--rates", "--node");
+    private static final List<String> USUAL = List.of(
+            "--memory",
+            "--burst",
+            "--short",
+            "--secured",
+            "--restart",
+            "--cluster",
+            "--throughput",
+            "--rates",
+            "--node");
 
-    private static final List<String> COMPARED = List.of("--burst", "--short", "--rates", "--old-runs");
+    private static final List<String> COMPARED = List.of("--burst", "--short", "--secured", "--rates", "--old-runs");
 
     private Bench() {}
 
@@ -49,6 +57,7 @@ public final class Bench {
             case "--memory" -> MemoryBench.run(plan);
             case "--burst" -> new BurstBench(plan, columns(Setup.ALL, baseline, usual)).run();
             case "--short" -> new ShortLoadBench(plan, columns(usual, baseline, usual)).run();
+            case "--secured" -> new SecuredBench(plan, columns(usual, baseline, usual)).run();
             case "--restart" -> RestartBench.run(plan);
             case "--cluster" -> new ClusterBench(plan, Setup.DEFAULT).run();
             case "--warm-up" -> new ClusterBench(plan, Setup.DEFAULT).warmUp();

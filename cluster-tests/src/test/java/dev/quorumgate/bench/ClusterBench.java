@@ -26,24 +26,30 @@ final class ClusterBench {
     }
 
     Table run() throws IOException, InterruptedException {
-        List<String> slowDisk = SlowDisk.prefix(SLOW_SYNC);
         try (TestRun run = new TestRun(Path.of("bench/three"))) {
             QuorumgateSubject nodes = onThisDisk(run);
             try (TestRun slow = new TestRun(Path.of("bench/slow"))) {
-                Subject etcd = EtcdSubject.start(slow, slowDisk);
+                Subject etcd = EtcdSubject.start(slow, SlowDisk.prefix(SLOW_SYNC));
                 cold("slow disk, ", "etcd", etcd);
-                for (long pid : nodes.pids()) {
-                    SlowDisk.attach(slow, pid, SLOW_SYNC);
-                }
+                slowDown(slow, nodes);
                 new Pair(plan, table, nodes, etcd).pushes("slow disk, warm");
             }
         }
         try (TestRun run = new TestRun(Path.of("bench/three-slow"))) {
-            cold("slow disk, ", ours, QuorumgateSubject.start(run, 3, slowDisk));
+            Subject nodes = QuorumgateSubject.start(run, 3, setup);
+            slowDown(run, nodes);
+            cold("slow disk, ", ours, nodes);
         }
         shareOfWarmRate("");
         shareOfWarmRate("slow disk, ");
         return table;
+    }
+
+    /** Traces only the log's thread. With the whole JVM under strace, all other threads would be slow too. */
+    private static void slowDown(TestRun run, Subject nodes) throws IOException, InterruptedException {
+        for (long pid : nodes.pids()) {
+            SlowDisk.attach(run, pid, SLOW_SYNC);
+        }
     }
 
     /** Measures only how the rate grows under load. */

@@ -9,13 +9,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import javax.net.SocketFactory;
 
 /** Three members of etcd. They get each push as the value of a key, through their HTTP API, so that all subjects have the same client. */
-record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processes) implements Subject {
+record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processes, SocketFactory sockets)
+        implements Subject {
     private static final String URL = "http://127.0.0.1:";
 
     /** @param prefix of the command of each member */
@@ -24,11 +28,35 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
     }
 
     static EtcdSubject startEach(TestRun run, List<List<String>> prefixes) throws IOException, InterruptedException {
+        return start(run, prefixes, URL, List.of(), SocketFactory.getDefault());
+    }
+
+    /** Starts members that use TLS with clients, and mutual TLS with each other. The directory has their certificate. */
+    static Subject startWithTls(TestRun run, Path tls)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        List<String> flags = List.of(
+                "--cert-file=" + tls.resolve("tls.crt"),
+                "--key-file=" + tls.resolve("tls.key"),
+                "--peer-cert-file=" + tls.resolve("tls.crt"),
+                "--peer-key-file=" + tls.resolve("tls.key"),
+                "--peer-trusted-ca-file=" + tls.resolve("ca.crt"),
+                "--peer-client-cert-auth");
+        return start(
+                run,
+                Collections.nCopies(3, List.of()),
+                "https://127.0.0.1:",
+                flags,
+                Subject.trusting(tls.resolve("ca.crt")));
+    }
+
+    private static EtcdSubject start(
+            TestRun run, List<List<String>> prefixes, String url, List<String> flags, SocketFactory sockets)
+            throws IOException, InterruptedException {
         List<Integer> peerPorts = List.of(FreePorts.take(), FreePorts.take(), FreePorts.take());
         String members = String.join(
                 ",",
                 peerPorts.stream()
-                        .map(port -> "etcd-" + port + "=" + URL + port)
+                        .map(port -> "etcd-" + port + "=" + url + port)
                         .toList());
         String program = ClientTools.peer("etcd").toString();
         List<InetSocketAddress> addresses = new ArrayList<>();
@@ -41,18 +69,19 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
                     program,
                     "--name=" + name,
                     "--data-dir=" + run.folder(name),
-                    "--listen-client-urls=" + URL + port,
-                    "--advertise-client-urls=" + URL + port,
-                    "--listen-peer-urls=" + URL + peerPort,
-                    "--initial-advertise-peer-urls=" + URL + peerPort,
+                    "--listen-client-urls=" + url + port,
+                    "--advertise-client-urls=" + url + port,
+                    "--listen-peer-urls=" + url + peerPort,
+                    "--initial-advertise-peer-urls=" + url + peerPort,
                     "--initial-cluster=" + members,
                     "--log-level=error"));
+            command.addAll(flags);
             NodeProcess process = run.process(name, command);
             process.start();
             addresses.add(Subject.loopback(port));
             processes.add(process);
         }
-        EtcdSubject subject = new EtcdSubject(addresses, processes);
+        EtcdSubject subject = new EtcdSubject(addresses, processes, sockets);
         subject.awaitReady("/health");
         return subject;
     }

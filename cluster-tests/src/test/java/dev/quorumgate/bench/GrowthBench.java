@@ -25,8 +25,8 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
                 TestRun many = new TestRun(Path.of("bench/many"))) {
             List<GrowthBench> all = new ArrayList<>();
             for (TestRun run : List.of(few, more, many)) {
-                GrowthBench bench =
-                        new GrowthBench(plan, table, QuorumgateSubject.start(run, 1, List.of()), sizes.get(all.size()));
+                GrowthBench bench = new GrowthBench(
+                        plan, table, QuorumgateSubject.start(run, 1, Setup.DEFAULT), sizes.get(all.size()));
                 bench.fillAndWarmUp();
                 all.add(bench);
             }

@@ -4,7 +4,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Compares the resident memory of one node with that of a Pushgateway while groups and load grow. */
+/** Compares the resident memory and the scrapes of one node with those of a Pushgateway while groups and load grow. */
 record MemoryBench(Plan plan, Table table, String column, Subject subject) {
     private static final String PUSHGATEWAY = "Pushgateway, no checks";
     private static final double SETTLE_SECONDS = 10;
@@ -56,6 +56,14 @@ record MemoryBench(Plan plan, Table table, String column, Subject subject) {
         add("then after pushes at full speed");
         plan.pause(SHRINK_SECONDS);
         add("%.0f s later".formatted(plan.seconds(SHRINK_SECONDS)));
+        String many = "%,d groups".formatted(plan.groups(100_000));
+        new PushLoad(subject, plan.groups(100_000)).fill(Plan.CLIENTS);
+        table.add("gzip scrape, " + many + ", all changed, ms", column, scrapes.gzip() * 1e3);
+        for (int round = 0; round < plan.rounds(); round++) {
+            new PushLoad(subject, plan.groups(1_000)).fill(Plan.CLIENTS);
+            table.add("gzip scrape, " + many + ", 1 % changed, ms", column, scrapes.gzip() * 1e3);
+        }
+        add(many + ", after these scrapes");
     }
 
     private void add(String when) throws IOException {

@@ -59,7 +59,7 @@ final class NodeBench {
         Table table = new Table(UNCHECKED, Setup.DEFAULT.column(1), UNCHECKED);
         Table tls = new Table("1 node, HTTP", "1 node, HTTPS", "1 node, HTTP");
         try (TestRun run = new TestRun(Path.of("bench/one"))) {
-            Subject node = QuorumgateSubject.start(run, 1, List.of());
+            Subject node = QuorumgateSubject.start(run, 1, Setup.DEFAULT);
             plan.saturate(node, WARM_UP_SECONDS);
             try (TestRun secured = new TestRun(Path.of("bench/tls"))) {
                 Subject https = QuorumgateSubject.startWithTls(secured);

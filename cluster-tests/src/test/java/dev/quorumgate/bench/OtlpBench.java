@@ -27,7 +27,8 @@ final class OtlpBench {
     private static final double MIB = 1 << 20;
 
     /** The heap of a node with 512 MiB. In a large heap, G1 takes more memory to collect less often, which would hide a leak. */
-    private static final List<String> SMALL_HEAP = List.of("env", "QUORUMGATE_JAVA_OPTS=-Xmx205m");
+    private static final Setup SMALL_HEAP =
+            new Setup("small heap", Setup.DEFAULT.home(), List.of("env", "QUORUMGATE_JAVA_OPTS=-Xmx205m"));
 
     private static final AtomicLong EXPORTS = new AtomicLong();
 

@@ -101,7 +101,7 @@ final class PushLoad {
                             next = System.nanoTime();
                         }
                         byte[] request = push(random.nextInt(groups), random);
-                        requireSuccess(http.send(request));
+                        requireSuccess(subject.connectsPerPush() ? sendOnce(number, request) : http.send(request));
                         // At a steady rate, the time counts from when the push was due, because a stall delays all
                         // later ones.
                         own.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - next) / 1000));
@@ -121,6 +121,12 @@ final class PushLoad {
                 latencies.getTotalCount() / took,
                 latencies,
                 (subject.cpuSeconds() - cpuBefore) * 1e6 / latencies.getTotalCount());
+    }
+
+    private RawHttp.Answer sendOnce(int client, byte[] request) throws IOException {
+        try (RawHttp http = subject.connect(client)) {
+            return http.send(request);
+        }
     }
 
     private byte[] push(int group, Random random) {

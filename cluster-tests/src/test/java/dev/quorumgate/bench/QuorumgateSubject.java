@@ -4,32 +4,26 @@ import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import javax.net.SocketFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** Nodes with no flag that a user would not set. */
 record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements Subject {
-    /** @param prefix of the command of each node */
-    static QuorumgateSubject start(TestRun run, int nodes, List<String> prefix)
-            throws IOException, InterruptedException {
-        return start(run, nodes, new Setup("", Setup.DEFAULT.home(), prefix));
+    static QuorumgateSubject start(TestRun run, int nodes, Setup setup) throws IOException, InterruptedException {
+        return start(run, nodes, setup, SocketFactory.getDefault());
     }
 
-    static QuorumgateSubject start(TestRun run, int nodes, Setup setup) throws IOException, InterruptedException {
+    static QuorumgateSubject start(TestRun run, int nodes, Setup setup, SocketFactory sockets, String... flags)
+            throws IOException, InterruptedException {
         TestCluster.Builder builder = run.cluster().nodes(nodes);
         for (int node = 1; node <= nodes; node++) {
-            builder.prefixOf("n" + node, setup.prefix());
+            builder.prefixOf("n" + node, setup.prefix()).flagsOf("n" + node, flags);
         }
-        return start(builder, setup.launcher(), SocketFactory.getDefault());
+        return start(builder, setup.launcher(), sockets);
     }
 
     static QuorumgateSubject start(TestCluster.Builder builder, Path launcher, SocketFactory sockets)
@@ -51,20 +45,7 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         Certificates certificates = Certificates.make(run.folder("tls"), "node");
         Path config = Files.writeString(
                 run.folder("tls").resolve("web.yml"), "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
-        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-        authorities.load(null, null);
-        try (InputStream pem = Files.newInputStream(certificates.authority())) {
-            authorities.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(authorities);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        return start(
-                run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config),
-                Setup.DEFAULT.launcher(),
-                tls.getSocketFactory());
+        return start(run, 1, Setup.DEFAULT, Subject.trusting(certificates.authority()), "--web.config.file=" + config);
     }
 
     @Override

@@ -8,22 +8,29 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
 /** One kept-alive connection, with as little work as can be: the load comes from the same cores as what it measures. */
 final class RawHttp implements Closeable {
     private static final int TIMEOUT_MILLIS = 120_000;
+    private static final AtomicLong CONNECTIONS = new AtomicLong();
 
     private final Socket socket;
     private final InputStream in;
     private final byte[] scratch = new byte[64 << 10];
 
     RawHttp(InetSocketAddress address, SocketFactory sockets) throws IOException {
-        socket = sockets.createSocket();
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
-        socket.connect(address, TIMEOUT_MILLIS);
+        Socket plain = new Socket();
+        plain.setTcpNoDelay(true);
+        plain.setSoTimeout(TIMEOUT_MILLIS);
+        plain.connect(address, TIMEOUT_MILLIS);
+        // A batch job is a new process, with no TLS session to resume. Java looks sessions up by host name.
+        socket = sockets instanceof SSLSocketFactory tls
+                ? tls.createSocket(plain, "bench-" + CONNECTIONS.incrementAndGet(), 0, true)
+                : plain;
         if (socket instanceof SSLSocket tls) {
             tls.startHandshake();
         }

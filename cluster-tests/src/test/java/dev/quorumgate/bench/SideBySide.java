@@ -16,11 +16,16 @@ final class SideBySide implements AutoCloseable {
     Map<String, Subject> start(List<Setup> setups, int nodes) throws IOException, InterruptedException {
         Map<String, Subject> subjects = new LinkedHashMap<>();
         for (Setup setup : setups) {
-            TestRun run = new TestRun(Path.of("bench/side-" + runs.size()));
-            runs.add(run);
-            subjects.put(setup.column(nodes), QuorumgateSubject.start(run, nodes, setup));
+            subjects.put(setup.column(nodes), QuorumgateSubject.start(newRun(), nodes, setup));
         }
         return subjects;
+    }
+
+    /** Returns the directory and the processes of one more cluster. */
+    TestRun newRun() {
+        TestRun run = new TestRun(Path.of("bench/side-" + runs.size()));
+        runs.add(run);
+        return run;
     }
 
     @Override

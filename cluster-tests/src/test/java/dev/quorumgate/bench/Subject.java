@@ -2,10 +2,18 @@ package dev.quorumgate.bench;
 
 import dev.quorumgate.clustertests.harness.Waiting;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.List;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** A server under measurement, with one or several processes. */
 interface Subject {
@@ -20,6 +28,11 @@ interface Subject {
 
     default SocketFactory sockets() {
         return SocketFactory.getDefault();
+    }
+
+    /** Whether each push has its own connection, as with batch jobs. */
+    default boolean connectsPerPush() {
+        return false;
     }
 
     /** The request that stores a body for a group. */
@@ -67,5 +80,20 @@ interface Subject {
 
     static InetSocketAddress loopback(int port) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    /** Returns TLS sockets that trust the CA in this file. */
+    static SocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null, null);
+        try (InputStream pem = Files.newInputStream(ca)) {
+            trusted.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        return tls.getSocketFactory();
     }
 }

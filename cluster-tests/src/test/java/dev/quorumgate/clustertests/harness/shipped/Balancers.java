@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.net.URI;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ public final class Balancers {
     private Balancers() {}
 
     /** HAProxy as clients see it, and as its operator does. */
-    public record Balancer(Gateway gateway, Gateway metrics) {}
+    public record Balancer(Gateway gateway, Gateway metrics, long pid) {}
 
     public static Balancer startHaProxy(
             TestRun run, String name, List<String> nodes, String prefix, List<String> variables) throws Exception {
@@ -43,9 +44,10 @@ public final class Balancers {
                 "-db",
                 "-f",
                 Build.root().resolve("docker/haproxy.cfg").toString()));
-        run.process(name, command).start();
+        NodeProcess process = run.process(name, command);
+        process.start();
         Gateway balancer = new Gateway(URI.create("http://" + address + prefix));
-        return new Balancer(balancer, new Gateway(URI.create("http://" + metrics)));
+        return new Balancer(balancer, new Gateway(URI.create("http://" + metrics)), process.pid());
     }
 
     /** One worker, with the limit on open files that a service usually gets. */

@@ -1,0 +1,67 @@
+package dev.quorumgate.bench;
+
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.shipped.Balancers;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.SocketFactory;
+
+/** The cluster of the guide: three nodes behind HAProxy, with TLS on every connection, basic auth and access rules. */
+record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets) implements Subject {
+    private static final String WEB_CONFIG = """
+            tls_server_config: {cert_file: tls.crt, key_file: tls.key}
+            basic_auth_users: {batch: $2b$10$ErxIE/8T3HEJI/hIrQL.Wuzb16P69GnElIcirjSxDqtqIHN1bDnqe}
+            """;
+    private static final String CREDENTIALS = "Authorization: Basic YmF0Y2g6YmF0Y2g="; // batch:batch
+
+    /** Returns a directory with a node's certificate, made as in the guide. */
+    static Path createCertificate(TestRun run) throws IOException, InterruptedException {
+        Path directory = run.folder("certificates").resolve("tls");
+        Cli cli = Cli.of(run, List.of());
+        cli.require("tls", "init", "--dir=" + directory);
+        cli.require("tls", "node", "localhost", "--dir=" + directory);
+        return directory.resolve("localhost");
+    }
+
+    static Subject start(TestRun run, Setup setup, Path tls) throws Exception {
+        Path webConfig = Files.writeString(tls.resolve("web.yml"), WEB_CONFIG);
+        SocketFactory sockets = Subject.trusting(tls.resolve("ca.crt"));
+        QuorumgateSubject nodes = QuorumgateSubject.start(
+                run,
+                3,
+                setup,
+                sockets,
+                "--cluster.tls-dir=" + tls,
+                "--web.config.file=" + webConfig,
+                "--web.trusted-proxies=127.0.0.1");
+        nodes.cluster()
+                .cli()
+                .with("QUORUMGATE_TLS_DIR", tls.toString())
+                .applyRules("access: [{user: batch, may: [push, delete]}]");
+        Balancers.Balancer balancer = Balancers.startHaProxy(
+                run,
+                "haproxy",
+                nodes.cluster().all().stream()
+                        .map(node -> node.address().http())
+                        .toList(),
+                "",
+                List.of("NODES_CA=" + tls.resolve("ca.crt"), "BALANCER_CERTIFICATE=" + tls.resolve("tls.crt")));
+        Subject cluster = new SecuredCluster(
+                List.of(Subject.loopback(URI.create(balancer.gateway().url()).getPort())),
+                Stream.concat(nodes.pids().stream(), Stream.of(balancer.pid())).toList(),
+                sockets);
+        cluster.awaitReady("/-/ready");
+        return cluster;
+    }
+
+    @Override
+    public byte[] push(int group, byte[] body) {
+        return RawHttp.withBody("PUT", "/metrics/job/batch/instance/host-" + group, body, CREDENTIALS);
+    }
+}
