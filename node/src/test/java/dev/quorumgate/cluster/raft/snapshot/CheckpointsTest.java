@@ -1,15 +1,17 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
-import org.apache.ratis.util.SizeInBytes;
-import java.nio.file.Files;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import org.apache.ratis.server.storage.RaftStorage;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.ratis.server.protocol.TermIndex;
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 class CheckpointsTest {
     @Test
     void rejectsCopiesWhileRatisReplacesTheSnapshots(@TempDir Path directory) throws IOException {
