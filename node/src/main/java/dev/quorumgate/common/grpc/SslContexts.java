@@ -1,11 +1,14 @@
 package dev.quorumgate.common.grpc;
 
+import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.common.tls.MutualTls;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import javax.net.ssl.SSLException;
 
 /**
@@ -36,7 +39,9 @@ final class SslContexts {
 
     private static SslContext build(SslContextBuilder builder) {
         try {
-            return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
+            return GrpcSslContexts.configure(builder, SslProvider.JDK)
+                    .ciphers(CipherOrder.fastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
+                    .build();
         } catch (SSLException e) {
             throw new IllegalStateException("this JVM has no TLS that gRPC can use", e);
         }

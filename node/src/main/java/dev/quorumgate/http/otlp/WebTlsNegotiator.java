@@ -1,6 +1,6 @@
 package dev.quorumgate.http.otlp;
 
-import dev.quorumgate.http.webconfig.Curves;
+import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -15,8 +15,12 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +56,7 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
                 state.tls().orElseThrow().context(tls),
                 false,
                 tls.cipherSuites().isEmpty() ? null : tls.cipherSuites(),
-                SupportedCipherSuiteFilter.INSTANCE,
+                WebTlsNegotiator::enabledSuites,
                 HTTP_2,
                 tls.clientAuth().requires()
                         ? ClientAuth.REQUIRE
@@ -63,11 +67,19 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
             @Override
             protected void initEngine(SSLEngine engine) {
                 SSLParameters parameters = engine.getSSLParameters();
-                parameters.setUseCipherSuitesOrder(tls.serverOrder());
-                Curves.choose(parameters, tls.curves());
+                tls.applyPreferences(parameters);
                 engine.setSSLParameters(parameters);
             }
         });
+    }
+
+    /** Unlike Jetty's default suites, Netty's lack ChaCha20. */
+    private static String[] enabledSuites(
+            @Nullable Iterable<String> configured, List<String> defaults, Set<String> supported) {
+        List<String> withChaCha20 = Stream.concat(defaults.stream(), Stream.of(CipherOrder.CHACHA20))
+                .distinct()
+                .toList();
+        return SupportedCipherSuiteFilter.INSTANCE.filterCipherSuites(configured, withChaCha20, supported);
     }
 
     @Override

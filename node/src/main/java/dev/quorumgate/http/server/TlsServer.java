@@ -2,13 +2,13 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.http.server.jetty.PlainHttpRefusal;
 import dev.quorumgate.http.server.jetty.ResetControl;
-import dev.quorumgate.http.webconfig.Curves;
 import dev.quorumgate.http.webconfig.TlsMaterial;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLParameters;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.http2.SessionContainer;
@@ -31,12 +31,12 @@ final class TlsServer {
 
     /** Creates the TLS engines of the web server. */
     private static final class Contexts extends SslContextFactory.Server {
-        private volatile List<String> curves = List.of();
+        private volatile Consumer<SSLParameters> preferences = parameters -> {};
 
         @Override
         public SSLParameters customize(SSLParameters parameters) {
             SSLParameters customized = super.customize(parameters);
-            Curves.choose(customized, curves);
+            preferences.accept(customized);
             return customized;
         }
 
@@ -50,8 +50,7 @@ final class TlsServer {
                 setExcludeCipherSuites();
             }
             setIncludeCipherSuites(tls.cipherSuites().toArray(String[]::new));
-            setUseCipherSuitesOrder(tls.serverOrder());
-            curves = tls.curves();
+            preferences = tls::applyPreferences;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.webconfig;
 
+import dev.quorumgate.common.tls.CipherOrder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import javax.net.ssl.SSLParameters;
 
 /**
  * The content of {@code --web.config.file}.
@@ -57,6 +59,14 @@ public record WebConfig(
             protocols = List.copyOf(protocols);
             cipherSuites = List.copyOf(cipherSuites);
             curves = List.copyOf(curves);
+        }
+
+        /** Sets the curves, and the order of the cipher suites, for one connection. */
+        public void applyPreferences(SSLParameters parameters) {
+            List<String> suites = CipherOrder.fastestFirst(List.of(parameters.getCipherSuites()));
+            parameters.setCipherSuites(suites.toArray(String[]::new));
+            parameters.setUseCipherSuitesOrder(serverOrder);
+            Curves.choose(parameters, curves);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.ratis;
 
+import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.TlsRefusals;
 import javax.net.ssl.SSLException;
@@ -14,10 +15,12 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2SecurityUtil;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
@@ -55,6 +58,7 @@ public final class RatisTls {
     private SslContext serverContext() {
         try {
             return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keys()), SslProvider.JDK)
+                    .ciphers(CipherOrder.fastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
                     .trustManager(tls.trust())
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();

@@ -1,0 +1,68 @@
+package dev.quorumgate.clustertests.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Certificates;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Goal: each port chooses the cipher that is fastest in the node's JVM, and still serves clients that lack it.
+ *
+ * <p>Method: OpenSSL connects to all ports of a node with and without the C2 compiler.
+ */
+@ClusterTest
+class CipherOrderTest {
+    private static final String AES = "TLS_AES_256_GCM_SHA384";
+    private static final String CHACHA20 = "TLS_CHACHA20_POLY1305_SHA256";
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({"1, '', " + CHACHA20, "4, '', " + AES, "1, ChaCha20-Poly1305, " + AES})
+    void prefersChaCha20OnlyWithoutC2(int compilerLevel, String disabled, String preferred, TestRun run)
+            throws Exception {
+        Certificates tls = Certificates.make(run.folder("tls"), "n1");
+        Path webConfig = Files.writeString(
+                run.folder("tls").resolve("web.yml"), "tls_server_config: {cert_file: n1.crt, key_file: n1.key}\n");
+        Path security =
+                Files.writeString(run.folder("tls").resolve("java.security"), "jdk.tls.disabledAlgorithms=" + disabled);
+        String options = "-XX:TieredStopAtLevel=" + compilerLevel + " -Djava.security.properties=" + security;
+        String otlp = "127.0.0.1:" + FreePorts.take();
+        ClusterNode node = run.cluster()
+                .nodes(1)
+                .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=" + options))
+                .flags(
+                        "--web.config.file=" + webConfig,
+                        "--otlp.grpc-listen-address=" + otlp,
+                        "--cluster.tls-cert-file=" + tls.certificate("n1"),
+                        "--cluster.tls-key-file=" + tls.key("n1"),
+                        "--cluster.tls-ca-file=" + tls.authority())
+                .build()
+                .node("n1");
+        node.start();
+        Waiting.until(
+                "the node is ready", () -> node.log().lines().stream().anyMatch(line -> line.contains("is ready")));
+
+        for (String address : List.of(
+                node.address().http(), node.address().raft(), node.address().admin(), otlp)) {
+            assertThat(handshake(address, AES + ":" + CHACHA20)).as(address).contains("Cipher is " + preferred);
+            assertThat(handshake(address, AES)).as(address).contains("Cipher is " + AES);
+        }
+    }
+
+    /** The output can end with binary HTTP/2 frames, so this keeps only the line about the cipher. */
+    private static String handshake(String address, String suites) throws Exception {
+        String line = "openssl s_client -alpn h2 -connect $0 -ciphersuites $1 </dev/null 2>&1 | grep -a 'Cipher is'";
+        return Shell.run(List.of("sh", "-c", line, address, suites)).output();
+    }
+}

@@ -1,0 +1,36 @@
+package dev.quorumgate.common.tls;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The order in which a node's servers prefer cipher suites. The JVM uses the CPU's AES instructions only in code from
+ * the C2 compiler, which most profiles turn off. Without them, ChaCha20 is much faster than AES-GCM.
+ */
+public final class CipherOrder {
+    public static final String CHACHA20 = "TLS_CHACHA20_POLY1305_SHA256";
+    private static final boolean HAS_C2 = hasC2();
+
+    private CipherOrder() {}
+
+    /** Returns the same suites, with the one first that is fastest in this JVM. */
+    public static List<String> fastestFirst(List<String> suites) {
+        return HAS_C2
+                ? suites
+                : suites.stream()
+                        .sorted(Comparator.comparing(suite -> !suite.equals(CHACHA20)))
+                        .toList();
+    }
+
+    private static boolean hasC2() {
+        try {
+            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            return jvm == null
+                    || jvm.getVMOption("TieredStopAtLevel").getValue().equals("4");
+        } catch (IllegalArgumentException e) {
+            return true; // not HotSpot, so keep its order
+        }
+    }
+}
