@@ -23,7 +23,8 @@ final class SslContexts {
      * error that the client can show; during the handshake, the server could only close the connection.
      */
     static SslContext server(RpcTls tls) {
-        return build(SslContextBuilder.forServer(tls.operators().keys())
+        return build(forGrpc(SslContextBuilder.forServer(tls.operators().keys()))
+                .ciphers(CipherOrder.fastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
                 .trustManager(tls.anybody())
                 .clientAuth(ClientAuth.OPTIONAL));
     }
@@ -34,14 +35,17 @@ final class SslContexts {
     }
 
     static SslContext client(MutualTls tls) {
-        return build(SslContextBuilder.forClient().keyManager(tls.keys()).trustManager(tls.trust()));
+        return build(
+                forGrpc(SslContextBuilder.forClient()).keyManager(tls.keys()).trustManager(tls.trust()));
+    }
+
+    private static SslContextBuilder forGrpc(SslContextBuilder builder) {
+        return GrpcSslContexts.configure(builder, SslProvider.JDK);
     }
 
     private static SslContext build(SslContextBuilder builder) {
         try {
-            return GrpcSslContexts.configure(builder, SslProvider.JDK)
-                    .ciphers(CipherOrder.fastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
-                    .build();
+            return builder.build();
         } catch (SSLException e) {
             throw new IllegalStateException("this JVM has no TLS that gRPC can use", e);
         }
