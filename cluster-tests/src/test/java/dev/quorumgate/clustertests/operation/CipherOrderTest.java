@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,9 +50,7 @@ class CipherOrderTest {
                         "--cluster.tls-ca-file=" + tls.authority())
                 .build()
                 .node("n1");
-        node.start();
-        Waiting.until(
-                "the node is ready", () -> node.log().lines().stream().anyMatch(line -> line.contains("is ready")));
+        start(node);
 
         for (String address : List.of(
                 node.address().http(), node.address().raft(), node.address().admin(), otlp)) {
@@ -64,5 +63,30 @@ class CipherOrderTest {
     private static String handshake(String address, String suites) throws Exception {
         String line = "openssl s_client -alpn h2 -connect $0 -ciphersuites $1 </dev/null 2>&1 | grep -a 'Cipher is'";
         return Shell.run(List.of("sh", "-c", line, address, suites)).output();
+    }
+
+    @Test
+    @Tag("long")
+    void prefersAesIfTheWebConfigurationListsCipherSuites(TestRun run) throws Exception {
+        Certificates.make(run.folder("tls"), "n1");
+        Path webConfig = Files.writeString(
+                run.folder("tls").resolve("web.yml"),
+                "tls_server_config: {cert_file: n1.crt, key_file: n1.key,"
+                        + " cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}\n");
+        ClusterNode node = run.cluster()
+                .nodes(1)
+                .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"))
+                .flags("--web.config.file=" + webConfig)
+                .build()
+                .node("n1");
+        start(node);
+
+        assertThat(handshake(node.address().http(), CHACHA20 + ":" + AES)).contains("Cipher is " + AES);
+    }
+
+    private static void start(ClusterNode node) throws Exception {
+        node.start();
+        Waiting.until(
+                "the node is ready", () -> node.log().lines().stream().anyMatch(line -> line.contains("is ready")));
     }
 }

@@ -63,8 +63,10 @@ public record WebConfig(
 
         /** Sets the curves, and the order of the cipher suites, for one connection. */
         public void applyPreferences(SSLParameters parameters) {
-            List<String> suites = CipherOrder.fastestFirst(List.of(parameters.getCipherSuites()));
-            parameters.setCipherSuites(suites.toArray(String[]::new));
+            if (cipherSuites.isEmpty()) { // an explicit list may exist for compliance
+                List<String> suites = CipherOrder.fastestFirst(List.of(parameters.getCipherSuites()));
+                parameters.setCipherSuites(suites.toArray(String[]::new));
+            }
             parameters.setUseCipherSuitesOrder(serverOrder);
             Curves.choose(parameters, curves);
         }
