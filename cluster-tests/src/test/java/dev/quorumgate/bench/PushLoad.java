@@ -63,7 +63,7 @@ final class PushLoad {
             int first = client;
             all.add(threads.submit(() -> {
                 try (RawHttp http = subject.connect(first)) {
-                    Random random = new Random(first);
+                    Random random = new Random(SEEDS.incrementAndGet());
                     for (int group = first; group < groups; group += clients) {
                         requireSuccess(http.send(push(group, random)));
                     }
