@@ -17,7 +17,7 @@ jobs:
           - {part: image, machine: ubuntu-24.04}
           - {part: image, machine: ubuntu-24.04-arm}
     runs-on: ${{ matrix.machine }}
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5

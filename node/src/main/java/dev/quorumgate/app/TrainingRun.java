@@ -41,7 +41,7 @@ public final class TrainingRun {
     private static final int CLIENTS = 24;
 
     /** Only ends a run that hangs. On a shared CI runner, a step can take many times its usual half minute. */
-    private static final int STEP_MINUTES_MAX = 30;
+    private static final int STEP_MINUTES_MAX = 20;
 
     /** The password is the name, and its hash has the lowest cost. */
     private static final String USERS =
@@ -131,6 +131,7 @@ public final class TrainingRun {
                 "--admin.listen-address=" + HOST + ":" + ports.get(2 * NODES + node),
                 "--web.config.file=" + folder.resolve("web-" + node + ".yml"),
                 "--raft.election-timeout=5s", // with the default, a starved JVM keeps losing its leader
+                "--push.timeout=2m", // rejected pushes would train the wrong code
                 "--storage.reserve=16MiB",
                 "--storage.path=" + folder.resolve("n" + node));
     }
@@ -170,7 +171,7 @@ public final class TrainingRun {
         for (int left = running.size(); left > 0; left--) {
             var ended = tasks.poll(STEP_MINUTES_MAX, TimeUnit.MINUTES);
             if (ended == null) {
-                throw new IOException("a step took longer than " + STEP_MINUTES_MAX + " minutes");
+                throw new IOException("no node or client has finished for " + STEP_MINUTES_MAX + " minutes");
             }
             ended.get();
         }
