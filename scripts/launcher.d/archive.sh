@@ -60,7 +60,7 @@ make_archive() {
 portable=-XX:-AOTAdapterCaching
 
 # The endpoints are those of the environment: what an answer needs is loaded too, if there is one.
-train_verb() { make_archive dev.quorumgate.app.Main status --timeout=2s; }
+train_verb() { make_archive dev.quorumgate.app.Main status "--timeout=$((2 + $1))s"; } # EXTRA_SECONDS
 
 train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # ROUNDS of 2,500 requests
 
@@ -71,7 +71,7 @@ prepare() {
   find_archive verb || die "cannot create an AOT cache: $home/cache must be writable, and the JVM options must not name another cache"
   [[ -w ${archive%/*} ]] || { say "the caches in $home are kept, because it is not writable"; return 0; }
   say "preparing fast starts of commands"
-  train_verb || die "$failure"
+  train_verb 120 || die "$failure" # a command that times out on a busy machine may exit before its cache is written
   ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
   QUORUMGATE_PROFILE=throughput options node
   find_archive node
