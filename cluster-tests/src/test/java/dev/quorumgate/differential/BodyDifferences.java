@@ -75,6 +75,28 @@ final class BodyDifferences {
                     Mode.DEFAULT,
                     List.of(push("s_sum 1\ns_count 2\n# TYPE s summary\n"))),
             new KnownDifference(
+                    "the TYPE of a histogram between its samples",
+                    "Common text format deviations",
+                    "the Pushgateway makes separate metrics of the earlier samples, and rejects their names",
+                    REFUSED,
+                    step -> step.pushgateway().text().contains("collides with previously collected")
+                            && step.pushedTexts()
+                                    .anyMatch(text ->
+                                            TYPE_BEHIND_PARTS.matcher(text).find()),
+                    Mode.DEFAULT,
+                    List.of(push("s_sum 1\n# TYPE s summary\ns_count 2\n"))),
+            new KnownDifference(
+                    "an invalid bound before the TYPE of its histogram",
+                    "Common text format deviations",
+                    "the TYPE also applies to earlier samples",
+                    REFUSED,
+                    step -> step.quorumgateRefuses(400, "expected float as value for '")
+                            && step.pushedTexts()
+                                    .anyMatch(text ->
+                                            TYPE_BEHIND_PARTS.matcher(text).find()),
+                    Mode.DEFAULT,
+                    List.of(push("s_sum{quantile=\"x\"} 1\n# TYPE s summary\n"))),
+            new KnownDifference(
                     "only a comment",
                     "The whole body is one comment",
                     "the push was meant to have several lines, of which none would be stored",
