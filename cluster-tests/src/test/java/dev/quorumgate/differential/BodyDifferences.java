@@ -68,10 +68,7 @@ final class BodyDifferences {
                     "Common text format deviations",
                     "the Pushgateway stores the parts as separate metrics, and drops the type",
                     Set.of(SHOWN, HELP),
-                    step -> step.pushgatewayAccepts()
-                            && step.pushedTexts()
-                                    .anyMatch(text ->
-                                            TYPE_BEHIND_PARTS.matcher(text).find()),
+                    step -> step.pushgatewayAccepts() && hasLateType(step),
                     Mode.DEFAULT,
                     List.of(push("s_sum 1\ns_count 2\n# TYPE s summary\n"))),
             new KnownDifference(
@@ -80,9 +77,7 @@ final class BodyDifferences {
                     "the Pushgateway makes separate metrics of the earlier samples, and rejects their names",
                     REFUSED,
                     step -> step.pushgateway().text().contains("collides with previously collected")
-                            && step.pushedTexts()
-                                    .anyMatch(text ->
-                                            TYPE_BEHIND_PARTS.matcher(text).find()),
+                            && hasLateType(step),
                     Mode.DEFAULT,
                     List.of(push("s_sum 1\n# TYPE s summary\ns_count 2\n"))),
             new KnownDifference(
@@ -90,10 +85,7 @@ final class BodyDifferences {
                     "Common text format deviations",
                     "the TYPE also applies to earlier samples",
                     REFUSED,
-                    step -> step.quorumgateRefuses(400, "expected float as value for '")
-                            && step.pushedTexts()
-                                    .anyMatch(text ->
-                                            TYPE_BEHIND_PARTS.matcher(text).find()),
+                    step -> step.quorumgateRefuses(400, "expected float as value for '") && hasLateType(step),
                     Mode.DEFAULT,
                     List.of(push("s_sum{quantile=\"x\"} 1\n# TYPE s summary\n"))),
             new KnownDifference(
@@ -316,5 +308,9 @@ final class BodyDifferences {
                 .setType(MetricType.HISTOGRAM)
                 .addMetric(Metric.newBuilder().setHistogram(histogram))
                 .build();
+    }
+
+    private static boolean hasLateType(Step step) {
+        return step.pushedTexts().anyMatch(TYPE_BEHIND_PARTS.asPredicate());
     }
 }
