@@ -388,6 +388,8 @@
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <excludedGroups>${tests.excluded}</excludedGroups>
+            <!-- A class that -Dtest names is in one module only. scripts/test fails if no module ran a test. -->
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <jazzer.hooks>${jazzer.hooks}</jazzer.hooks>
