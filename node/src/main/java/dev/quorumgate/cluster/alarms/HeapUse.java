@@ -39,10 +39,6 @@ public final class HeapUse implements HeapWatch.Contents {
         this.quota = () -> plan.tables(senderBytes, false);
     }
 
-    public HeapPlan plan() {
-        return plan;
-    }
-
     /** Returns what the leader needs to know of this heap to choose a {@link TableQuota}. */
     public NodeReport.Heap report() {
         return new NodeReport.Heap(plan, isTight);

@@ -9,8 +9,4 @@ public final class RefusedForSafetyException extends IOException {
     public RefusedForSafetyException(String message) {
         super(message);
     }
-
-    public RefusedForSafetyException(String message, Throwable cause) {
-        super(message, cause);
-    }
 }

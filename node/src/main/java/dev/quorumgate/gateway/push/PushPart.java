@@ -40,15 +40,6 @@ public final class PushPart {
         return labels;
     }
 
-    public Command.Scope scope() {
-        return scope;
-    }
-
-    /** Returns the content type of the body; empty if there is none. */
-    public String contentType() {
-        return contentType;
-    }
-
     /** Returns the body, which is not compressed. Parsing it may change the array. */
     public byte[] body() {
         return body;

@@ -54,10 +54,6 @@ public final class ByteBuilder {
         return Arrays.copyOf(bytes, length);
     }
 
-    public void clear() {
-        length = 0;
-    }
-
     public ByteBuilder append(byte value) {
         reserve(1);
         bytes[length++] = value;

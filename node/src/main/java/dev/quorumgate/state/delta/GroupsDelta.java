@@ -120,11 +120,6 @@ public final class GroupsDelta {
         return byKey;
     }
 
-    /** See {@link Groups#seriesCount}. */
-    long seriesCount() {
-        return seriesCount;
-    }
-
     public ActiveRules rules() {
         return rules;
     }

@@ -9,8 +9,4 @@ public final class DamagedBackupException extends IOException {
     public DamagedBackupException(String message) {
         super(message);
     }
-
-    public DamagedBackupException(String message, Throwable cause) {
-        super(message, cause);
-    }
 }

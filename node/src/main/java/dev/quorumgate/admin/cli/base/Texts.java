@@ -4,7 +4,6 @@ import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Mood;
 import dev.quorumgate.proto.admin.Label;
 import dev.quorumgate.proto.admin.QuorumSafety;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,10 +65,6 @@ public final class Texts {
     /** A time from Unix nanoseconds; 0 for never. */
     public static Cell time(long nanos) {
         return nanos == 0 ? Cell.nothing() : Cell.time(Instant.ofEpochSecond(0, nanos), Instant.now());
-    }
-
-    static String uptime(long seconds) {
-        return Cell.describe(Duration.ofSeconds(seconds));
     }
 
     public static String joined(String separator, String... parts) {
