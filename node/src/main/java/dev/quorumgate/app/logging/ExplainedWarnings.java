@@ -3,6 +3,7 @@ package dev.quorumgate.app.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.quorumgate.cluster.model.Participation;
 import java.util.List;
 
 /**
@@ -26,7 +27,7 @@ final class ExplainedWarnings extends Filter<ILoggingEvent> {
             "UNAVAILABLE: Network closed",
             "UNAVAILABLE: Channel shutdown",
             "Connection refused",
-            "has stepped aside");
+            Participation.OUT_OF_SERVICE);
 
     @Override
     public FilterReply decide(ILoggingEvent event) {

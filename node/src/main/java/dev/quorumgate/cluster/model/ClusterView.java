@@ -22,6 +22,9 @@ import java.util.function.Predicate;
  * @param silent for each member without a report, the reason
  */
 public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
+    /** The prefix of the reason for rejecting pushes without a quorum. The CLI of any version recognizes it. */
+    public static final String NO_MAJORITY = "no majority";
+
     /** The number of log entries that a healthy member may be behind. */
     private static final long LAG_MAX = 1000;
 
@@ -195,7 +198,7 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
      */
     public Optional<String> pushesRefusedBecause(boolean isLeaderConfirmed) {
         return !isLeaderConfirmed && !configuration.voters().isEmpty()
-                ? Optional.of("no majority confirms a leader")
+                ? Optional.of(NO_MAJORITY + " confirms a leader")
                 : leader().flatMap(NodeReport::pushesRefusedBecause);
     }
 

@@ -22,6 +22,9 @@ public record Participation(
         Duration diskWait,
         Duration syncLatency,
         Duration quorumSyncLatency) {
+    /** Part of the error that a fenced node returns. Other members, of any version, recognize the error by this text. */
+    public static final String OUT_OF_SERVICE = "has taken itself out of service";
+
     public static final Participation FULL =
             new Participation(Optional.empty(), false, Set.of(), Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
@@ -47,9 +50,7 @@ public record Participation(
 
     /** Why this node is not ready and refuses reads; empty unless it has stepped aside. */
     public Optional<String> asideBecause() {
-        return isAside
-                ? cause().map(cause -> "this node has taken itself out of service, because " + cause)
-                : Optional.empty();
+        return isAside ? cause().map(cause -> "this node " + OUT_OF_SERVICE + ", because " + cause) : Optional.empty();
     }
 
     /** A quick refusal lets a load balancer repeat the push on another node, which a timeout would not. */

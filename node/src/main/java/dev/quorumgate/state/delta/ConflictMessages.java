@@ -7,12 +7,12 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.NameClashes;
+import dev.quorumgate.state.command.TypeConflictMessage;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.SeriesFinder;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -52,7 +52,9 @@ final class ConflictMessages {
         }
         List<GroupingKey> twins = untypedFits ? duplicates.ofOtherTypes(named, key, held, false) : List.of();
         return twins.isEmpty()
-                ? contradicting(named, family.type()).map(other -> otherType(family, other))
+                ? contradicting(named, family.type())
+                        .map(other ->
+                                TypeConflictMessage.format(family, other.byKey().firstKey(), other.type()))
                 : Optional.of(collectedBefore(held, twins.get(0)));
     }
 
@@ -83,15 +85,6 @@ final class ConflictMessages {
                 + Label.format(firstShared(held, groups.held(holder, held.name())))
                 + " was collected before with the same name and label values: group " + holder
                 + " holds this series";
-    }
-
-    private static String otherType(MetricFamily family, SharedFamily.Holders exposed) {
-        MetricCursor first = family.cursor();
-        first.nextMetric();
-        return "collected metric \"" + family.name() + "\" " + Label.format(first.labels()) + " is not a "
-                + exposed.type().name().toUpperCase(Locale.ROOT) + ": it is pushed as "
-                + family.type().word() + ", and group " + exposed.byKey().firstKey() + " holds it as "
-                + exposed.type().word();
     }
 
     private Optional<String> collision(SharedFamily named) {

@@ -88,12 +88,13 @@ class QueuedConsoleTest {
 
         ratis.warn("n1->n2: Follower failed (request=null, errorCount=1)");
         ratis.warn("n1->n2: Failed appendEntries: UNAVAILABLE: Unable to resolve host n2");
-        logger.warn("this node has stepped aside");
+        ratis.warn("n1->n3: Failed requestVote: UNAVAILABLE: member n3 has taken itself out of service");
+        logger.warn("this node has taken itself out of service");
         stop();
 
         assertThat(String.join("", written))
-                .contains("Unable to resolve", "stepped aside")
-                .doesNotContain("Follower failed");
+                .contains("Unable to resolve", "this node has taken itself out of service")
+                .doesNotContain("Follower failed", "member n3");
     }
 
     private void log(int count, String message) {

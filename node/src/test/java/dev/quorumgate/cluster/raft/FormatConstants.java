@@ -56,6 +56,7 @@ final class FormatConstants {
             "Outcome",
             "Permissions.SHOWN_MAX",
             "Reasons",
+            "TypeConflictMessage",
             // Used before a command is in the log, or by readers.
             "BytesCache",
             "ExportCommands",

@@ -8,6 +8,7 @@ import dev.quorumgate.admin.cli.doctor.ClusterCheck;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Mood;
 import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.proto.admin.Alarm;
 import dev.quorumgate.proto.admin.NodeReport;
 import dev.quorumgate.proto.admin.Role;
@@ -20,7 +21,6 @@ import picocli.CommandLine.Command;
 /** {@code status}: shows the cluster on one screen. */
 @Command(name = "status", description = "Show the members, the leader and the alarms. Also works without a leader.")
 public final class StatusVerb extends OnlineVerb {
-    private static final String NO_MAJORITY = "no majority";
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
@@ -74,7 +74,7 @@ public final class StatusVerb extends OnlineVerb {
                 "; ",
                 refusal,
                 reply.getQuorum().getVoters() == 0 ? "this node is not in a cluster yet" : "",
-                lacksMajority && !refusal.startsWith(NO_MAJORITY) ? NO_MAJORITY : "",
+                lacksMajority && !refusal.startsWith(ClusterView.NO_MAJORITY) ? ClusterView.NO_MAJORITY : "",
                 ClusterCheck.severalLeaders(reply).orElse(""),
                 ClusterCheck.missingVotes(reply).orElse(""),
                 reply.getMembersList().stream()

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.workaround;
 
+import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.storage.folder.NodeId;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,7 @@ final class Isolation implements ServerInterceptor {
     private final BooleanSupplier isAside;
 
     private Isolation(NodeId self, BooleanSupplier isAside) {
-        this.refusal = Status.UNAVAILABLE.withDescription("member " + self + " has taken itself out of service");
+        this.refusal = Status.UNAVAILABLE.withDescription("member " + self + " " + Participation.OUT_OF_SERVICE);
         this.isAside = isAside;
     }
 

@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.http.json.Numbers;
 import dev.quorumgate.http.json.Timestamps;
+import dev.quorumgate.state.command.TypeConflictMessage;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Writes numbers, times and lines of shell for people. */
 public final class Format {
@@ -20,9 +20,6 @@ public final class Format {
     private static final char CONTROL_PICTURES = '\u2400';
     private static final double PLAIN_MIN = 1e-6;
     private static final double PLAIN_MAX = 1e15;
-
-    private static final Pattern TYPE_CONFLICT = Pattern.compile(
-            "collected metric \"([^\"]++)\" \\{[^}]*+} is not an? \\w+: it is pushed as ([\\w ]+), and group (\\{[^}]*+}) holds it as ");
 
     private Format() {}
 
@@ -134,7 +131,7 @@ public final class Format {
 
     /** The reason for a refusal. Clients get the most common one in the words of the Pushgateway, which are hard to read. */
     public static String reason(String reason) {
-        return TYPE_CONFLICT.matcher(reason).replaceAll("$1 was sent as $2, but $3 already exposes it as ");
+        return TypeConflictMessage.simplify(reason);
     }
 
     /** The text, truncated to a number of characters. */

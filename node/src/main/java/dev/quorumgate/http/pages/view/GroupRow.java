@@ -38,7 +38,7 @@ public record GroupRow(
      *
      * @param title the kind of the cause
      */
-    public record Failure(String title, Instant time, String reason, String source, String output) {
+    public record Failure(String title, boolean isRefusal, Instant time, String reason, String source, String output) {
         public static Failure of(Fault fault) {
             String title = switch (fault.cause()) {
                 case REFUSED -> "Push rejected";
@@ -47,6 +47,7 @@ public record GroupRow(
             };
             return new Failure(
                     title,
+                    fault.cause() == Fault.Cause.REFUSED,
                     Format.instant(fault.timeNanos()),
                     Format.reason(fault.reason()),
                     fault.source(),
