@@ -40,7 +40,7 @@ public final class NodeConfigReader {
     private final FlagValues values;
     private final ClusterFlags clusterFlags;
 
-    private NodeConfigReader(List<String> arguments, Map<String, String> environment, Machine machine) {
+    NodeConfigReader(List<String> arguments, Map<String, String> environment, Machine machine) {
         this.values = new FlagValues(arguments, environment, problems);
         this.clusterFlags = new ClusterFlags(values, problems, machine);
     }
@@ -66,34 +66,34 @@ public final class NodeConfigReader {
         return config;
     }
 
-    static LocalService readService(List<String> arguments, Map<String, String> environment, Machine machine) {
-        NodeConfigReader reader = new NodeConfigReader(arguments, environment, machine);
-        // The working directory of a service is the root.
-        Path root = Path.of("/");
-        return new LocalService(
-                reader.clusterFlags.adminListenPort(),
-                reader.memberTls()
-                        .map(own -> new NodeConfig.TlsFiles(
-                                root.resolve(own.certificate()),
-                                root.resolve(own.key()),
-                                root.resolve(reader.adminTls().orElse(own).authorities()))));
+    int readAdminPort() {
+        return clusterFlags.adminListenPort();
     }
 
-    static ServiceMember readServiceMember(List<String> arguments, Map<String, String> environment, Machine machine) {
-        NodeConfigReader reader = new NodeConfigReader(arguments, environment, machine);
-        Path storage = Path.of("/").resolve(reader.storage());
-        NodeConfig.Cluster cluster = reader.cluster(storage);
-        return new ServiceMember(
+    Optional<NodeConfig.TlsFiles> readServiceTls() {
+        // The working directory of a service is the root.
+        Path root = Path.of("/");
+        return memberTls()
+                .map(own -> new NodeConfig.TlsFiles(
+                        root.resolve(own.certificate()),
+                        root.resolve(own.key()),
+                        root.resolve(adminTls().orElse(own).authorities())));
+    }
+
+    LocalService.MemberSettings readServiceMember() {
+        Path storage = Path.of("/").resolve(storage());
+        NodeConfig.Cluster cluster = cluster(storage);
+        return new LocalService.MemberSettings(
                 storage,
                 cluster.self().name(),
-                Optional.of(reader.values.get(Flag.CLUSTER_INITIAL_MEMBERS)).filter(list -> !list.isEmpty()),
-                !reader.values.get(Flag.CLUSTER_JOIN).isEmpty(),
-                reader.values.asArguments().stream()
+                Optional.of(values.get(Flag.CLUSTER_INITIAL_MEMBERS)).filter(list -> !list.isEmpty()),
+                !values.get(Flag.CLUSTER_JOIN).isEmpty(),
+                values.asArguments().stream()
                         .filter(flag -> flag.matches("--(web\\.config\\.file|(cluster|admin)\\.tls-).*"))
                         .toList(),
-                reader.problems.isEmpty()
+                problems.isEmpty()
                         ? Optional.empty()
-                        : Optional.ofNullable(new InvalidConfigException(reader.problems).getMessage()));
+                        : Optional.ofNullable(new InvalidConfigException(problems).getMessage()));
     }
 
     private NodeConfig read(Map<String, String> environment) {

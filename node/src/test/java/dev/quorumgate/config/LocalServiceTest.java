@@ -32,7 +32,9 @@ class LocalServiceTest {
             --typo --admin.listen-address=:7001 --push.timeout=soon                  | 7001
             """)
     void findsTheAdminPortDespiteMistakes(String flags, int port) throws IOException {
-        assertThat(service(flags, Map.of())).isEqualTo(new LocalService(port, Optional.empty()));
+        assertThat(service(flags, Map.of()))
+                .returns(port, LocalService::adminPort)
+                .returns(Optional.empty(), LocalService::tls);
     }
 
     @Test

@@ -95,11 +95,6 @@ public final class RawConnection implements Closeable {
         return head.append("\r\n").toString();
     }
 
-    /** One chunk of a chunked body; an empty one ends it. */
-    static String chunk(String data) {
-        return Integer.toHexString(data.length()) + "\r\n" + data + "\r\n";
-    }
-
     /** Sends text, each character as one byte. */
     public RawConnection send(String text) throws IOException {
         return send(text.getBytes(StandardCharsets.ISO_8859_1));

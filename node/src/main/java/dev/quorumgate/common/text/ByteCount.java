@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** Writes sizes for people. */
 public final class ByteCount {
-    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
     private static final int STEP = 1024;
 
     private ByteCount() {}
@@ -23,5 +23,15 @@ public final class ByteCount {
         return size < 10 && tenths > 0
                 ? String.format(Locale.ROOT, "%d.%d %s", size, tenths, UNITS[unit])
                 : size + " " + UNITS[unit];
+    }
+
+    /** Formats a size with one decimal place, such as {@code 12.3 MiB}, for values that readers compare. */
+    public static String formatPrecisely(double bytes) {
+        int unit = 0;
+        double size = bytes;
+        for (; size >= STEP - 0.05 && unit < UNITS.length - 1; unit++) {
+            size /= STEP;
+        }
+        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", size, UNITS[unit]);
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorumgate.storage.folder;
 
+import dev.quorumgate.common.text.ShellQuoting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
  * @param flags {@code --name=value} each
  */
 public record StartLine(List<String> flags) {
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9@%+=:,./_\\[\\]-]+");
 
     public StartLine {
         flags = List.copyOf(flags);
@@ -42,14 +41,10 @@ public record StartLine(List<String> flags) {
 
     @Override
     public String toString() {
-        return "quorumgate serve " + flags.stream().map(StartLine::quoted).collect(Collectors.joining(" "));
+        return "quorumgate serve " + flags.stream().map(ShellQuoting::quote).collect(Collectors.joining(" "));
     }
 
     private static String nameOf(String flag) {
         return flag.replaceFirst("^--", "").replaceFirst("(?s)=.*", "");
-    }
-
-    private static String quoted(String flag) {
-        return PLAIN.matcher(flag).matches() ? flag : "'" + flag.replace("'", "'\\''") + "'";
     }
 }

@@ -6,8 +6,8 @@ import dev.quorumgate.admin.cli.base.Verb;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
 import dev.quorumgate.cluster.recovery.Restore;
+import dev.quorumgate.config.LocalService;
 import dev.quorumgate.config.Machine;
-import dev.quorumgate.config.ServiceMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -55,8 +55,12 @@ public final class BackupRestoreVerb extends Verb {
     @Override
     protected ExitCode run() throws IOException {
         BackupReport.requireFile(file);
-        RestoreTarget target =
-                RestoreTarget.of(storage, node, list, ServiceMember.of(System.getenv(), Machine.LOCAL), this::usage);
+        RestoreTarget target = RestoreTarget.of(
+                storage,
+                node,
+                list,
+                LocalService.of(System.getenv(), Machine.LOCAL).map(LocalService::readMember),
+                this::usage);
         try {
             Restore complete = target.members().isPresent()
                     ? Restore.among(

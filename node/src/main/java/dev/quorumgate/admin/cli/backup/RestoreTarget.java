@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.config.LocalService.MemberSettings;
 import dev.quorumgate.config.MemberListParser;
-import dev.quorumgate.config.ServiceMember;
 import dev.quorumgate.storage.folder.StartLine;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
  * @param members of the new cluster; empty for a single node
  * @param service the systemd service on this machine, even if it has another data directory
  */
-record RestoreTarget(Path storage, String node, Optional<Members> members, Optional<ServiceMember> service) {
+record RestoreTarget(Path storage, String node, Optional<Members> members, Optional<MemberSettings> service) {
     private static final String DEFAULT_NODE = "n1";
 
     /**
@@ -33,23 +33,23 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
             Optional<Path> path,
             Optional<String> name,
             Optional<String> list,
-            Optional<ServiceMember> service,
+            Optional<MemberSettings> service,
             Function<String, ? extends RuntimeException> usage) {
-        Path storage = path.or(() -> service.map(ServiceMember::storage))
+        Path storage = path.or(() -> service.map(MemberSettings::storage))
                 .orElseThrow(() ->
                         usage.apply("--storage.path is required, because this machine has no quorumgate service"));
-        Optional<ServiceMember> owner = service.filter(each -> each.owns(storage));
-        Optional<String> errors = owner.flatMap(ServiceMember::errors);
+        Optional<MemberSettings> owner = service.filter(each -> each.owns(storage));
+        Optional<String> errors = owner.flatMap(MemberSettings::errors);
         if (errors.isPresent() && (path.isEmpty() || list.isEmpty())) {
             throw usage.apply("correct the settings of the service, or pass --storage.path, --node and --members: "
                     + errors.get());
         }
-        Optional<String> members = list.or(() -> owner.flatMap(ServiceMember::initialMembers));
-        if (members.isEmpty() && owner.filter(ServiceMember::joins).isPresent()) {
+        Optional<String> members = list.or(() -> owner.flatMap(MemberSettings::initialMembers));
+        if (members.isEmpty() && owner.filter(MemberSettings::joins).isPresent()) {
             throw usage.apply(
                     "--members is required, because the service is a member of a cluster, but has no --cluster.initial-members");
         }
-        String node = name.or(() -> owner.map(ServiceMember::name)
+        String node = name.or(() -> owner.map(MemberSettings::name)
                         .filter(own -> list.isEmpty()
                                 || parsed(list).flatMap(all -> all.named(own)).isPresent()))
                 .orElse(DEFAULT_NODE);
@@ -82,7 +82,7 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
     /** What the operator must change in the settings of the service before it can start with the restored data. */
     List<String> serviceChanges() {
         List<String> changes = new ArrayList<>();
-        service.flatMap(ServiceMember::errors).ifPresent(errors -> changes.add("correct " + errors));
+        service.flatMap(MemberSettings::errors).ifPresent(errors -> changes.add("correct " + errors));
         owner().ifPresent(own -> {
             if (!own.name().equals(node)) {
                 changes.add("set --cluster.node-id=" + node);
@@ -100,10 +100,10 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
     }
 
     List<String> securityFlags() {
-        return service.map(ServiceMember::securityFlags).orElse(List.of());
+        return service.map(MemberSettings::securityFlags).orElse(List.of());
     }
 
-    private Optional<ServiceMember> owner() {
+    private Optional<MemberSettings> owner() {
         return service.filter(each -> each.owns(storage));
     }
 

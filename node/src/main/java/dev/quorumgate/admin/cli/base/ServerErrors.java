@@ -3,6 +3,7 @@ package dev.quorumgate.admin.cli.base;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.tls.TlsRefusals;
 import dev.quorumgate.proto.admin.NoQuorum;
 import dev.quorumgate.proto.admin.QuorumSafety;
@@ -53,7 +54,7 @@ public final class ServerErrors {
         if (ofTls.isPresent()) {
             return new CliException(ExitCode.AUTHENTICATION, address + ": " + ofTls.get());
         }
-        Throwable root = root(failure);
+        Throwable root = Futures.root(failure);
         String reason = root == failure
                 ? Optional.ofNullable(failure.getStatus().getDescription()).orElse("no reason given")
                 : Optional.ofNullable(root.getMessage()).orElse(root.toString());
@@ -129,13 +130,5 @@ public final class ServerErrors {
             }
         }
         return Optional.empty();
-    }
-
-    private static Throwable root(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 }

@@ -2,6 +2,7 @@ package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.NodeReport;
 import java.time.Duration;
@@ -114,14 +115,17 @@ final class NodeCheck {
         NodeReport report = reply.getReport();
         long free = report.getDiskFreeBytes();
         long reserve = report.getDiskReserveBytes();
-        String room = Cell.describeBytes(free) + " of " + Cell.describeBytes(report.getDiskTotalBytes())
+        String room = ByteCount.formatPrecisely(free) + " of " + ByteCount.formatPrecisely(report.getDiskTotalBytes())
                 + " are free at '" + reply.getStoragePath() + "' (" + reply.getStorageKind() + ")";
         String advice = "free some space, or stop the node and move the data to a larger disk (--storage.path)";
         if (free < reserve) {
             findings.error("disk", name, room + ", less than --storage.reserve", advice);
         } else if (free < 4 * reserve) {
             findings.warning(
-                    "disk", name, room + "; below " + Cell.describeBytes(reserve) + " pushes are rejected", advice);
+                    "disk",
+                    name,
+                    room + "; below " + ByteCount.formatPrecisely(reserve) + " pushes are rejected",
+                    advice);
         }
         if (IN_MEMORY.contains(reply.getStorageKind())) {
             findings.error(
@@ -147,7 +151,7 @@ final class NodeCheck {
         if (reply.getHeapHolders().isEmpty()) {
             return; // an earlier version
         }
-        String found = "its heap is " + Cell.describeBytes(report.getHeapBytes()) + "; estimated usage: "
+        String found = "its heap is " + ByteCount.formatPrecisely(report.getHeapBytes()) + "; estimated usage: "
                 + reply.getHeapHolders();
         if (report.getHeapIsTight()) {
             findings.warning(

@@ -1,14 +1,13 @@
 package dev.quorumgate.admin.cli.group;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
+import dev.quorumgate.admin.cli.base.JsonTreeReader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
@@ -19,7 +18,8 @@ record ApiObject(Map<String, @Nullable Object> fields) {
     /** An empty text has no fields. */
     static ApiObject parse(ByteString text) {
         try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text.newInput())) {
-            return of(json.nextToken() == null ? null : read(json));
+            JsonTreeReader reader = ApiObject::readScalar;
+            return of(json.nextToken() == null ? null : reader.readTree(json));
         }
     }
 
@@ -41,22 +41,8 @@ record ApiObject(Map<String, @Nullable Object> fields) {
         return new ApiObject(fields);
     }
 
-    private static @Nullable Object read(JsonParser json) {
+    private static @Nullable Object readScalar(JsonParser json) {
         return switch (json.currentToken()) {
-            case START_OBJECT -> {
-                Map<String, @Nullable Object> map = new LinkedHashMap<>();
-                while (json.nextValue() != JsonToken.END_OBJECT) {
-                    map.put(json.currentName(), read(json));
-                }
-                yield map;
-            }
-            case START_ARRAY -> {
-                List<@Nullable Object> list = new ArrayList<>();
-                while (json.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(read(json));
-                }
-                yield list;
-            }
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> json.getNumberValue();
             case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
             case VALUE_NULL -> null;

@@ -1,14 +1,13 @@
 package dev.quorumgate.admin.cli.importing;
 
+import dev.quorumgate.admin.cli.base.JsonTreeReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -75,25 +74,8 @@ final class JsonTrees {
 
     /** The value at the position of the parser. Numbers become strings. */
     private static Object tree(JsonParser json) {
-        return switch (json.currentToken()) {
-            case START_OBJECT -> {
-                Map<String, Object> map = new LinkedHashMap<>();
-                while (json.nextToken() != JsonToken.END_OBJECT) {
-                    String name = json.currentName();
-                    json.nextToken();
-                    map.put(name, tree(json));
-                }
-                yield map;
-            }
-            case START_ARRAY -> {
-                List<Object> list = new ArrayList<>();
-                while (json.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(tree(json));
-                }
-                yield list;
-            }
-            default -> json.getString();
-        };
+        JsonTreeReader reader = JsonParser::getString;
+        return Objects.requireNonNull(reader.readTree(json));
     }
 
     /** The value of a map, which must be a map itself. */

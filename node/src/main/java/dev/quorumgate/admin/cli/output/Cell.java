@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.output;
 
+import dev.quorumgate.common.text.ByteCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Cell(@Nullable Object data, String text, Mood mood) {
     private static final String NOTHING = "-";
-    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
 
     /** A value with the same form for both. */
     public static Cell of(Object data) {
@@ -49,7 +49,7 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
 
     /** A number; nothing if it is negative. */
     public static Cell bytes(long bytes) {
-        return bytes < 0 ? nothing() : of(bytes, describeBytes(bytes));
+        return bytes < 0 ? nothing() : of(bytes, ByteCount.formatPrecisely(bytes));
     }
 
     /** A state hash or the like. */
@@ -69,17 +69,6 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
 
     public Cell in(Mood other) {
         return new Cell(data, text, other);
-    }
-
-    /** Such as {@code 3.2 GiB}. */
-    public static String describeBytes(long bytes) {
-        double value = bytes;
-        int unit = 0;
-        while (value >= 1024 && unit < UNITS.length - 1) {
-            value /= 1024;
-            unit++;
-        }
-        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
     }
 
     /** A duration in its two largest units, such as {@code 3m 20s}. */

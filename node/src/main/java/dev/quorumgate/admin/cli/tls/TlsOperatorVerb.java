@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.tls;
 
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.text.ShellQuoting;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ public final class TlsOperatorVerb extends SigningVerb {
     protected ExitCode run() throws IOException, GeneralSecurityException {
         issue(names.stream().distinct().map(Subject::operator).toList());
         say("next, pass the directory to each command with --tls-dir, or: export QUORUMGATE_TLS_DIR="
-                + shellWord(folder().resolve(names.get(0)).toAbsolutePath()));
+                + ShellQuoting.quote(
+                        folder().resolve(names.get(0)).toAbsolutePath().toString()));
         return ExitCode.DONE;
     }
 }

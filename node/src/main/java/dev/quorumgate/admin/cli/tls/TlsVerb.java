@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.tls;
 
 import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.common.text.ShellQuoting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,11 +30,7 @@ abstract class TlsVerb extends Verb {
 
     /** Another {@code tls} command for the same folder, as a suggestion. */
     final String command(String words) {
-        return "quorumgate tls " + words + (folder.equals(DEFAULT_FOLDER) ? "" : " --dir=" + shellWord(folder));
-    }
-
-    static String shellWord(Path path) {
-        String text = path.toString();
-        return text.matches("[\\w./:@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return "quorumgate tls " + words
+                + (folder.equals(DEFAULT_FOLDER) ? "" : " --dir=" + ShellQuoting.quote(folder.toString()));
     }
 }

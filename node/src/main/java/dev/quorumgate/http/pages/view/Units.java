@@ -1,17 +1,15 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.common.text.ByteCount;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Writes values as people say them, by the unit of their metric. */
 public final class Units {
-    private static final List<String> BYTES = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
     private static final Pattern POINT_IN_TIME = Pattern.compile(
             ".*(time(stamp)?|_at|unixtime|_created)(_seconds)?|.*_last_(success|run|completion)(_seconds)?");
 
@@ -35,7 +33,7 @@ public final class Units {
             return Optional.empty();
         }
         Optional<String> text = switch (suffix) {
-            case "bytes" -> Optional.of(size).filter(bytes -> bytes >= 1024).map(Units::bytes);
+            case "bytes" -> Optional.of(size).filter(bytes -> bytes >= 1024).map(ByteCount::formatPrecisely);
             case "seconds" -> seconds(size);
             case "milliseconds", "ms" -> seconds(size / 1000);
             default -> Optional.empty();
@@ -50,15 +48,6 @@ public final class Units {
                         && POINT_IN_TIME.matcher(name).matches()
                 ? Optional.of(Instant.ofEpochMilli((long) (value * 1000)))
                 : Optional.empty();
-    }
-
-    private static String bytes(double bytes) {
-        int unit = 0;
-        double size = bytes;
-        for (; size >= 1023.95 && unit < BYTES.size() - 1; unit++) {
-            size /= 1024;
-        }
-        return String.format(Locale.ROOT, "%.1f %s", size, BYTES.get(unit));
     }
 
     private static Optional<String> seconds(double seconds) {

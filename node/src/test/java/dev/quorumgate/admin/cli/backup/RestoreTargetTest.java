@@ -3,8 +3,8 @@ package dev.quorumgate.admin.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.config.LocalService;
 import dev.quorumgate.config.Machine;
-import dev.quorumgate.config.ServiceMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ class RestoreTargetTest {
                 given(path).map(Path::of),
                 Optional.empty(),
                 given(members),
-                ServiceMember.of(environment, Machine.LOCAL),
+                LocalService.of(environment, Machine.LOCAL).map(LocalService::readMember),
                 IllegalArgumentException::new);
     }
 

@@ -1,0 +1,11 @@
+package dev.quorumgate.common.text;
+
+/** Quotes the arguments of commands that are printed for an operator to paste into a POSIX shell. */
+public final class ShellQuoting {
+    private ShellQuoting() {}
+
+    /** Returns the argument in single quotes, or unchanged if it has no shell metacharacters. */
+    public static String quote(String argument) {
+        return argument.matches("[\\w@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
+    }
+}
