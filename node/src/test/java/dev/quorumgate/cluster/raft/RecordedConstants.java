@@ -31,7 +31,8 @@ final class RecordedConstants {
     static List<String> differences(Path version, Map<String, String> today) throws IOException {
         List<String[]> moves = Files.readAllLines(version.resolveSibling(MOVES)).stream()
                 .map(line -> line.split(" +", -1))
-                .filter(move -> move[0].equals(version.getFileName().toString()))
+                .filter(move -> move[0].equals("*")
+                        || move[0].equals(version.getFileName().toString()))
                 .toList();
         List<String> differences = new ArrayList<>();
         for (String line : Files.readAllLines(version.resolve(FILE))) {
