@@ -1,13 +1,13 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupsPage
 @import dev.quorumgate.http.pages.view.JobPage
-@param Frame frame
+@param PageLayout frame
 @param JobPage page
 !{var job = page.row().job();}
 !{var hasSeveral = page.hasSeveral();}
 <section data-key="checks">
-<h2>@if(job.checkCount() > page.paging().total())${Format.count(page.paging().total())} of @endif${Format.count(job.checkCount(), "check")}@if(hasSeveral) <small>Checks with problems are listed first. Select a check to see only its runs.</small>@endif</h2>
+<h2>@if(job.checkCount() > page.paging().total())${DisplayFormat.count(page.paging().total())} of @endif${DisplayFormat.count(job.checkCount(), "check")}@if(hasSeveral) <small>Checks with problems are listed first. Select a check to see only its runs.</small>@endif</h2>
 @if(!page.shared().isEmpty())
 <p class="applied" data-key="shared"><span class="muted">Shared labels:</span> @template.labels(labels = page.shared(), most = GroupsPage.VALUE_LENGTH_MAX)</p>
 @endif

@@ -1,7 +1,7 @@
 @import dev.quorumgate.http.pages.view.ClusterPage
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
-@param Frame frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
+@param PageLayout frame
 @param ClusterPage page
 @template.layout(frame = frame, title = "Cluster", content = @`
 <h1>Cluster</h1>
@@ -9,7 +9,7 @@
 <div><dt>Leader</dt><dd id="leader">@if(page.leader().isPresent())<span class="mono">${page.leader().get()}</span>@else<span class="bad">No leader</span>@endif</dd></div>
 <div><dt>Members online</dt><dd id="answering">${page.answering()}</dd></div>
 <div><dt>Served by</dt><dd class="mono">${page.node().self().name()}</dd></div>
-<div><dt>Term</dt><dd>${Format.count(page.view().term())}</dd></div>
+<div><dt>Term</dt><dd>${DisplayFormat.count(page.view().term())}</dd></div>
 <div><dt>Commit index</dt><dd>${page.commitIndex()}</dd></div>
 <div><dt>Local applied index</dt><dd id="applied">${page.appliedIndex()}</dd></div>
 </dl>

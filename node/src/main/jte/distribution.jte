@@ -1,5 +1,5 @@
 @import dev.quorumgate.http.pages.view.Distribution
-@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.DisplayFormat
 @param Distribution shown
 <p class="moments"><span class="muted">${shown.kind()}</span> count <b class="mono">${shown.count()}</b> sum <b class="mono">${shown.sum()}</b>@if(!shown.mean().isEmpty()) mean <b class="mono">${shown.mean()}</b>@endif</p>
 @if(shown.chart().isPresent())
@@ -15,13 +15,13 @@
 @if(shown.isSummary())
 @template.rows(shown = shown)
 @if(shown.more() > 0)
-<p class="muted">${Format.count(shown.more(), "more quantile")} are not shown.</p>
+<p class="muted">${DisplayFormat.count(shown.more(), "more quantile")} are not shown.</p>
 @endif
 @elseif(!shown.rows().isEmpty())
-<details class="buckets" data-key="buckets"><summary>${Format.count(shown.rows().size() + shown.more(), "bucket")}</summary>
+<details class="buckets" data-key="buckets"><summary>${DisplayFormat.count(shown.rows().size() + shown.more(), "bucket")}</summary>
 @template.rows(shown = shown)
 @if(shown.more() > 0)
-<p class="muted">${Format.count(shown.more(), "more bucket")} are not shown.</p>
+<p class="muted">${DisplayFormat.count(shown.more(), "more bucket")} are not shown.</p>
 @endif
 </details>
 @endif

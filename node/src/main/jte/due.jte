@@ -1,6 +1,6 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import java.time.Instant
-@param Frame frame
+@param PageLayout frame
 @param Instant time
-<time class="ago ahead" datetime="${Format.time(time)}" title="${Format.time(time)}">${Format.fromNow(time, frame.now())}</time>
+<time class="ago ahead" datetime="${DisplayFormat.time(time)}" title="${DisplayFormat.time(time)}">${DisplayFormat.fromNow(time, frame.now())}</time>

@@ -1,5 +1,5 @@
-@import dev.quorumgate.http.pages.view.Frame
-@param Frame frame
+@import dev.quorumgate.http.pages.view.PageLayout
+@param PageLayout frame
 @param String title
 @param String text
 @template.layout(frame = frame, title = title, content = @`

@@ -1,27 +1,27 @@
 @import dev.quorumgate.http.pages.view.FamilyView
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupRow
 @import java.util.List
-@param Frame frame
+@param PageLayout frame
 @param GroupRow group
 @param FamilyView family
 @param boolean open
 @param boolean mayDelete
 <%-- A page may have 500 of these buttons, so the style sheet replaces their usual attributes. --%>
 <details class="family" data-key="${family.name()}" open="${open}">
-<summary><span class="name mono">${Format.cut(family.name(), 500)}</span> <span class="type">${family.type()}</span>
+<summary><span class="name mono">${DisplayFormat.cut(family.name(), 500)}</span> <span class="type">${family.type()}</span>
 @if(family.only().isPresent())
 <span class="preview"><span class="mono">${family.spoken(family.only().get())}</span>@if(!family.exact(family.only().get()).isEmpty()) <span class="muted mono">${family.exact(family.only().get())}</span>@endif@if(family.time(family.only().get()).isPresent()) <span class="muted">@template.time(frame = frame, time = family.time(family.only().get()).get())</span>@endif</span>
 @else
-<span class="preview muted">${Format.count(family.seriesCount())} series</span>
+<span class="preview muted">${DisplayFormat.count(family.seriesCount())} series</span>
 @endif
 <span class="when">@template.time(frame = frame, time = family.pushed())</span></summary>
 <div class="within">
 @if(family.isWithheld())
 <p class="notice warning"><strong>Not exposed:</strong> another group already has the same series.</p>
 @endif
-<p class="help">${Format.cut(family.help(), 2000)}@if(!family.unit().isEmpty()) <span class="muted">Unit: ${family.unit()}.</span>@endif@if(frame.prometheus().isPresent()) <a class="graph" href="${family.graph(frame.prometheus().get(), group)}">Graph in Prometheus</a>@endif</p>
+<p class="help">${DisplayFormat.cut(family.help(), 2000)}@if(!family.unit().isEmpty()) <span class="muted">Unit: ${family.unit()}.</span>@endif@if(frame.prometheus().isPresent()) <a class="graph" href="${family.graph(frame.prometheus().get(), group)}">Graph in Prometheus</a>@endif</p>
 @if(family.unlabelled().isPresent())
 @if(family.unlabelled().get().distribution().isPresent())
 @template.distribution(shown = family.unlabelled().get().distribution().get())
@@ -51,7 +51,7 @@
 </table>
 @endif
 @if(family.hiddenCount() > 0)
-<p class="muted">${Format.count(family.hiddenCount())} more series are not shown; see the exposition text.</p>
+<p class="muted">${DisplayFormat.count(family.hiddenCount())} more series are not shown; see the exposition text.</p>
 @endif
 @if(mayDelete && family.selector(List.of()).isPresent())
 <button data-delete-metric="${family.selector(List.of()).get()}">Delete metric…</button>

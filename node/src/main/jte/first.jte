@@ -1,5 +1,5 @@
-@import dev.quorumgate.http.pages.view.Frame
-@param Frame frame
+@import dev.quorumgate.http.pages.view.PageLayout
+@param PageLayout frame
 @param String telemetryPath
 !{var base = frame.base();}
 !{var host = base.replaceFirst("^[a-z]+://", "");}

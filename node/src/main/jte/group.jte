@@ -1,8 +1,8 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupView
 @import dev.quorumgate.http.pages.view.Links
-@param Frame frame
+@param PageLayout frame
 @param GroupView group
 @template.layout(frame = frame, title = group.row().title(), content = @`
 <p class="crumb"><a href="groups">← All groups</a> · <a href="${Links.job(group.row().key().job())}">Job page</a></p>

@@ -1,10 +1,10 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupsPage
 @import dev.quorumgate.http.pages.view.Links
 @import dev.quorumgate.http.pages.view.GroupFilter
 @import java.util.Optional
-@param Frame frame
+@param PageLayout frame
 @param GroupsPage page
 @param String telemetryPath
 !{var filter = page.filter();}
@@ -21,22 +21,22 @@
 <p class="note" data-key="job"><a href="${Links.job(page.jobs().get(0).job().name())}">Show the checks, runs and output of this job</a></p>
 @endif
 @if(page.jobCount() > page.jobs().size())
-<p class="note" data-key="more"><a href="${Links.to("./", "q", filter.search(), "state", filter.isFailingOnly() ? "failing" : "")}">and ${Format.count(page.jobCount() - page.jobs().size(), "more job")}</a></p>
+<p class="note" data-key="more"><a href="${Links.to("./", "q", filter.search(), "state", filter.isFailingOnly() ? "failing" : "")}">and ${DisplayFormat.count(page.jobCount() - page.jobs().size(), "more job")}</a></p>
 @endif
 <div class="found" data-key="found">
 <p>
 @if(filter.showsAll())
-<strong>${Format.count(found.total(), "group")}</strong>, ${Format.count(page.series())} series
+<strong>${DisplayFormat.count(found.total(), "group")}</strong>, ${DisplayFormat.count(page.series())} series
 @else
-<strong id="total">${Format.count(found.total())}</strong> of ${Format.count(page.stored(), "group")} ${filter.isFailingOnly() ? "failing" : "match"} <a href="groups" class="quiet-link">Show all</a>
+<strong id="total">${DisplayFormat.count(found.total())}</strong> of ${DisplayFormat.count(page.stored(), "group")} ${filter.isFailingOnly() ? "failing" : "match"} <a href="groups" class="quiet-link">Show all</a>
 @endif
 @if(page.failing() > 0 && !filter.isFailingOnly())
-· <a class="bad" href="${filter.failingOnly()}">${Format.count(page.failing())} failing</a>
+· <a class="bad" href="${filter.failingOnly()}">${DisplayFormat.count(page.failing())} failing</a>
 @endif
 </p>
 @if(found.total() > 0 && page.hasRightToDelete() && !filter.isFailingOnly())
 @if(page.mayDelete())
-<button type="button" class="danger" data-script hidden data-delete-all="${page.deleting()}" data-count="${Long.toString(found.total())}">${found.total() == 1 ? "Delete this group" : "Delete all " + Format.count(found.total())}…</button>
+<button type="button" class="danger" data-script hidden data-delete-all="${page.deleting()}" data-count="${Long.toString(found.total())}">${found.total() == 1 ? "Delete this group" : "Delete all " + DisplayFormat.count(found.total())}…</button>
 @elseif(!filter.showsAll())
 <p class="muted">To delete these groups, add a job to the search, or start the node with --web.enable-admin-api.</p>
 @endif
@@ -49,13 +49,13 @@
 @elseif(filter.showsAll())
 <p>There are no groups.</p>
 @else
-<p>No groups match “${Format.cut(filter.search(), 200)}”.</p>
+<p>No groups match “${DisplayFormat.cut(filter.search(), 200)}”.</p>
 <p class="muted"><code>name=value</code> searches grouping labels only. Enter just the value to search metric labels too. You can also search the <a href="${Links.to("refused", "q", filter.search())}">refused pushes</a> or the <a href="${Links.to("trash", "q", filter.search())}">trash</a>.</p>
 @endif
 </div>
 @else
 <table class="list groups" data-key="groups">
-<caption class="unseen">Groups, ${Format.count(found.before() + 1)} to ${Format.count(found.before() + page.rows().size())} of ${Format.count(found.total())}</caption>
+<caption class="unseen">Groups, ${DisplayFormat.count(found.before() + 1)} to ${DisplayFormat.count(found.before() + page.rows().size())} of ${DisplayFormat.count(found.total())}</caption>
 <thead><tr>
 <th class="toggle"><span class="unseen">Open</span></th>
 @for(var column : GroupFilter.SORTED_COLUMNS)
@@ -77,7 +77,7 @@
 @if(found.before() > 0)
 <a href="${filter.at(Optional.empty())}">First</a> <a rel="prev" href="${filter.at(found.previousCursor())}">← Previous</a>
 @endif
-<span class="muted">${Format.count(found.before() + 1)}–${Format.count(found.before() + page.rows().size())} of ${Format.count(found.total())}</span>
+<span class="muted">${DisplayFormat.count(found.before() + 1)}–${DisplayFormat.count(found.before() + page.rows().size())} of ${DisplayFormat.count(found.total())}</span>
 @if(found.nextCursor().isPresent())
 <a rel="next" href="${filter.at(found.nextCursor())}">Next →</a>
 @endif

@@ -1,5 +1,5 @@
-@import dev.quorumgate.http.pages.view.Frame
-@param Frame frame
+@import dev.quorumgate.http.pages.view.PageLayout
+@param PageLayout frame
 @param String search
 @param String mistake
 @template.layout(frame = frame, title = frame.tab().title(), content = @`

@@ -1,15 +1,15 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.JobPage
 @import dev.quorumgate.http.pages.view.Links
-@param Frame frame
+@param PageLayout frame
 @param JobPage page
 !{var job = page.row().job();}
 @template.layout(frame = frame, title = page.row().name() + ": " + job.state().word(), content = @`
 <p class="crumb"><a href="./">← All jobs</a>@if(page.chosen().isPresent()) · <a href="${page.link("")}">All checks of this job</a>@endif</p>
 <div class="title" data-key="title">
 <h1>${page.row().name()} @template.state(next = page.row().next())</h1>
-<p class="actions"><a href="${Links.to("groups", "q", Links.jobTerm(job.name()))}">${Format.count(job.groups(), "group")}</a>
+<p class="actions"><a href="${Links.to("groups", "q", Links.jobTerm(job.name()))}">${DisplayFormat.count(job.groups(), "group")}</a>
 <a href="${Links.to("refused", "q", Links.jobTerm(job.name()))}">Refused pushes</a>
 @if(page.mayRetire())
 <button type="button" class="danger" data-script hidden data-retire="${page.retiring()}">Retire this job…</button>
@@ -35,7 +35,7 @@
 <p class="note grouping" data-key="${note}">${note} <a href="docs?page=docs/jobs.md#name-the-check">How checks are named</a></p>
 @endfor
 @for(var warned : job.warnings())
-<p class="notice warning" data-key="${warned.warning().kind()}"><strong>Warning,</strong> @template.time(frame = frame, time = Format.instant(warned.timeNanos())): ${warned.warning().text()}.</p>
+<p class="notice warning" data-key="${warned.warning().kind()}"><strong>Warning,</strong> @template.time(frame = frame, time = DisplayFormat.instant(warned.timeNanos())): ${warned.warning().text()}.</p>
 @endfor
 @template.checks(frame = frame, page = page)
 <div class="beside" data-key="details">

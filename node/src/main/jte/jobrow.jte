@@ -1,8 +1,8 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.JobRow
 @import dev.quorumgate.http.pages.view.Links
-@param Frame frame
+@param PageLayout frame
 @param JobRow row
 !{var job = row.job();}
 <tr class="job" data-key="${row.id()}">
@@ -10,13 +10,13 @@
 <td class="mood">@template.state(next = row.next())</td>
 <td class="why">
 @if(row.next().isGuess())<span class="tag">learned</span> @endif
-@if(job.failingGroups() > 1)<span class="tag error">${Format.count(job.failingGroups())} checks</span> @endif
+@if(job.failingGroups() > 1)<span class="tag error">${DisplayFormat.count(job.failingGroups())} checks</span> @endif
 @if(!job.warnings().isEmpty())<span class="tag warning">warning</span> @endif
 @if(job.failure().isPresent())
 @template.cause(frame = frame, fault = job.failure().get(), known = row.knownLabels(), knownNanos = job.pushTimeNanos())
 @endif
 @if(job.silent().count() > 0)
-<span class="warn">${Format.count(job.silent().count())} of ${Format.count(job.silent().judged())} overdue: ${Format.cut(row.silentChecks(), 300)}</span>
+<span class="warn">${DisplayFormat.count(job.silent().count())} of ${DisplayFormat.count(job.silent().judged())} overdue: ${DisplayFormat.cut(row.silentChecks(), 300)}</span>
 @else
 @template.missing(frame = frame, next = row.next(), hasNeverRun = row.hasNeverRun())
 @endif
@@ -32,5 +32,5 @@
 @if(job.failure().isEmpty() && !row.next().isMissed())<span class="muted">${row.strip().durationText()}</span>@endif
 </td>
 @template.runcells(frame = frame, strip = row.strip(), lastRunNanos = job.pushTimeNanos(), next = row.next())
-<td class="n end">${Format.count(job.groups())}</td>
+<td class="n end">${DisplayFormat.count(job.groups())}</td>
 </tr>

@@ -1,9 +1,9 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.JobsPage
 @import dev.quorumgate.http.pages.view.Links
 @import java.util.Optional
-@param Frame frame
+@param PageLayout frame
 @param JobsPage page
 @param String telemetryPath
 @template.layout(frame = frame, title = "Jobs", content = @`
@@ -12,16 +12,16 @@
 @else
 @template.search(frame = frame, search = page.search(), kept = page.kept())
 <div class="found">
-<p><strong>${Format.count(page.total(), "job")}</strong>@if(page.search().isEmpty()) with ${Format.count(page.groups(), "group")}@else found <a id="to-groups" class="quiet-link" href="${Links.to("groups", "q", page.search())}">Search groups</a> <a class="quiet-link" href="./">Show all</a>@endif</p>
+<p><strong>${DisplayFormat.count(page.total(), "job")}</strong>@if(page.search().isEmpty()) with ${DisplayFormat.count(page.groups(), "group")}@else found <a id="to-groups" class="quiet-link" href="${Links.to("groups", "q", page.search())}">Search groups</a> <a class="quiet-link" href="./">Show all</a>@endif</p>
 <nav class="states" aria-label="Filter by state">
 <a class="state" href="${page.filteredBy(Optional.empty())}" aria-current="${page.state().isEmpty() ? "true" : null}">all</a>
 @for(var count : page.counts().entrySet())
-<a class="state ${count.getValue() > 0 ? count.getKey().word() : ""}" href="${page.filteredBy(Optional.of(count.getKey()))}" aria-current="${page.state().orElse(null) == count.getKey() ? "true" : null}">${Format.count(count.getValue())} ${count.getKey().word()}</a>
+<a class="state ${count.getValue() > 0 ? count.getKey().word() : ""}" href="${page.filteredBy(Optional.of(count.getKey()))}" aria-current="${page.state().orElse(null) == count.getKey() ? "true" : null}">${DisplayFormat.count(count.getValue())} ${count.getKey().word()}</a>
 @endfor
 </nav>
 </div>
 @if(page.rows().isEmpty())
-<div class="empty"><p>@if(page.total() == 0 && !page.search().isEmpty())No jobs match “${Format.cut(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${page.state().get().word()}.@else There are no jobs.@endif</p></div>
+<div class="empty"><p>@if(page.total() == 0 && !page.search().isEmpty())No jobs match “${DisplayFormat.cut(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${page.state().get().word()}.@else There are no jobs.@endif</p></div>
 @else
 @template.jobtable(frame = frame, rows = page.rows(), page = page)
 @template.paging(paging = page.paging(), address = page.address())

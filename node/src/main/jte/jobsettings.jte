@@ -1,8 +1,8 @@
 @import dev.quorumgate.gateway.rules.RuleKey
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.JobPage
-@param Frame frame
+@param PageLayout frame
 @param JobPage page
 @param JobPage.CheckRow subject
 !{var next = subject.next();}
@@ -21,7 +21,7 @@
 </dl>
 @if(subject.check().description().isPresent())
 !{var stated = subject.check().description().get();}
-<p class="note" data-key="description">A ping from <code>${stated.source()}</code> set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
+<p class="note" data-key="description">A ping from <code>${stated.source()}</code> set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = DisplayFormat.instant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
 @endif
 <h2>Report a run</h2>
 @if(ping.isPresent())

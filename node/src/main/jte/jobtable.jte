@@ -1,9 +1,9 @@
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.JobRow
 @import java.util.List
 @import dev.quorumgate.gateway.jobs.model.JobOrder
 @import dev.quorumgate.http.pages.view.JobsPage
-@param Frame frame
+@param PageLayout frame
 @param List<JobRow> rows
 @param JobsPage page = null
 <table class="list lines jobs" data-key="jobs">

@@ -1,4 +1,4 @@
-@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.DisplayFormat
 @import dev.quorumgate.http.pages.view.Links
 @import dev.quorumgate.metrics.model.Label
 @import java.util.List
@@ -9,6 +9,6 @@
 <%-- With a search, each label is a link that adds it to that search. --%>
 <span class="labels">
 @for(var label : labels)
-<a class="label${label.name().equals("job") ? " job" : ""}" href="${search == null ? null : Links.narrowed(list, search, label)}">${Format.label(label.name(), most)}=<span class="value">"${Format.label(label.value(), most)}"</span></a>
+<a class="label${label.name().equals("job") ? " job" : ""}" href="${search == null ? null : Links.narrowed(list, search, label)}">${DisplayFormat.label(label.name(), most)}=<span class="value">"${DisplayFormat.label(label.value(), most)}"</span></a>
 @endfor
 </span>

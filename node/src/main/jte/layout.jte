@@ -1,6 +1,6 @@
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.PageLayout
 @import gg.jte.Content
-@param Frame frame
+@param PageLayout frame
 @param String title
 @param Content content
 <!doctype html>
@@ -32,7 +32,7 @@
 </div>
 </div>
 <%-- Above jobs, a healthy cluster would be taken for healthy jobs. --%>
-<p id="health" class="${frame.health().mood()}" data-leader="${frame.health().hasLeader() ? "yes" : "no"}" hidden="${frame.tab() == Frame.Tab.JOBS && frame.health().mood().equals("fine")}"><span class="dot ${frame.health().mood()}"></span><a href="${frame.clusterLink()}">${frame.health().sentence()}</a>
+<p id="health" class="${frame.health().mood()}" data-leader="${frame.health().hasLeader() ? "yes" : "no"}" hidden="${frame.tab() == PageLayout.Tab.JOBS && frame.health().mood().equals("fine")}"><span class="dot ${frame.health().mood()}"></span><a href="${frame.clusterLink()}">${frame.health().sentence()}</a>
 @if(!frame.health().nodes().isEmpty())
 <span class="online">Online:@for(var node : frame.health().nodes()) <a href="${node.href().orElse(null)}">${node.name()}</a>@endfor</span>
 @endif

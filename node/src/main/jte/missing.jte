@@ -1,6 +1,6 @@
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.JobRow
-@param Frame frame
+@param PageLayout frame
 @param JobRow.NextRun next
 @param boolean hasNeverRun
 @if(next.isMissed())

@@ -1,8 +1,8 @@
-@import dev.quorumgate.gateway.query.Search
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.gateway.query.SearchQuery
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.Links
-@param Frame frame
+@param PageLayout frame
 @param String name
 @template.layout(frame = frame, title = "No such job", content = @`
 <div class="empty">
@@ -10,8 +10,8 @@
 @if(name.isEmpty())
 <p>A job URL must contain the job name: <code>job?name=some_job</code></p>
 @else
-<p>There is no job “${Format.label(name, 200)}” that you have permission to view. A job appears after its first push or ping.</p>
-<p>If it was retired or deleted, the <a href="${Links.to("trash", "q", Links.jobTerm(name))}">trash</a> may still have it. You can also <a href="${Links.to("./", "q", Search.quoted(name))}">search for this name</a>, or look at its <a href="${Links.to("refused", "q", Links.jobTerm(name))}">refused pushes</a>.</p>
+<p>There is no job “${DisplayFormat.label(name, 200)}” that you have permission to view. A job appears after its first push or ping.</p>
+<p>If it was retired or deleted, the <a href="${Links.to("trash", "q", Links.jobTerm(name))}">trash</a> may still have it. You can also <a href="${Links.to("./", "q", SearchQuery.quoted(name))}">search for this name</a>, or look at its <a href="${Links.to("refused", "q", Links.jobTerm(name))}">refused pushes</a>.</p>
 @endif
 <p><a href="./">All jobs</a></p>
 </div>

@@ -1,7 +1,7 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupView
-@param Frame frame
+@param PageLayout frame
 @param GroupView group
 !{var mayDelete = group.row().address().path().isPresent() && frame.mayDelete(group.row().key());}
 <section id="opened" class="opened" data-path="${mayDelete ? group.row().address().path().get() : null}">
@@ -19,9 +19,9 @@
 @if(!group.lastSource().isEmpty())
 <div><dt>Last PUT from</dt><dd class="mono">${group.lastSource()}</dd></div>
 @endif
-<div><dt>Metrics</dt><dd>${Format.count(group.row().families())}</dd></div>
-<div><dt>Series</dt><dd>${Format.count(group.row().size().series())}</dd></div>
-<div><dt>Size</dt><dd>${Format.bytes(group.row().size().bytes())}</dd></div>
+<div><dt>Metrics</dt><dd>${DisplayFormat.count(group.row().families())}</dd></div>
+<div><dt>Series</dt><dd>${DisplayFormat.count(group.row().size().series())}</dd></div>
+<div><dt>Size</dt><dd>${DisplayFormat.bytes(group.row().size().bytes())}</dd></div>
 @if(group.rules().isSum())
 <div><dt>Aggregation</dt><dd>each push adds to the totals</dd></div>
 @endif
@@ -44,7 +44,7 @@
 @template.family(frame = frame, family = family, group = group.row(), open = group.isSmall(), mayDelete = mayDelete)
 @endfor
 @if(group.hiddenFamilies() > 0)
-<p class="muted">${Format.count(group.hiddenFamilies(), "more metric")} not shown. <a href="${group.row().address().text()}">View all metrics as text</a></p>
+<p class="muted">${DisplayFormat.count(group.hiddenFamilies(), "more metric")} not shown. <a href="${group.row().address().text()}">View all metrics as text</a></p>
 @endif
 @if(mayDelete && !group.families().isEmpty())
 <details class="extra" data-key="/series" data-script hidden><summary>Delete matching series</summary>

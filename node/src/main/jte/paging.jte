@@ -1,4 +1,4 @@
-@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.DisplayFormat
 @import dev.quorumgate.http.pages.view.Paging
 @param Paging paging
 @param String address
@@ -7,7 +7,7 @@
 @if(paging.offset() > 0)
 <a rel="prev" href="${paging.link(address, -1)}">← Previous</a>
 @endif
-<span class="muted">${Format.count(paging.offset() + 1)}–${Format.count(paging.end())} of ${Format.count(paging.total())}</span>
+<span class="muted">${DisplayFormat.count(paging.offset() + 1)}–${DisplayFormat.count(paging.end())} of ${DisplayFormat.count(paging.total())}</span>
 @if(paging.end() < paging.total())
 <a rel="next" href="${paging.link(address, 1)}">Next →</a>
 @endif

@@ -1,9 +1,9 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupsPage
 @import dev.quorumgate.http.pages.view.Links
 @import dev.quorumgate.http.pages.view.RefusedPage
-@param Frame frame
+@param PageLayout frame
 @param RefusedPage page
 @template.layout(frame = frame, title = "Refused pushes", content = @`
 @template.search(frame = frame, search = page.search())
@@ -20,12 +20,12 @@
 <tbody>
 @for(var push : page.rows())
 <tr data-key="${RefusedPage.id(push)}">
-<th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPage.labels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@else<code>${push.request()}</code>@endif<pre class="reason">${Format.reason(push.reason())}</pre></th>
+<th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPage.labels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@else<code>${push.request()}</code>@endif<pre class="reason">${DisplayFormat.reason(push.reason())}</pre></th>
 <td>@template.time(frame = frame, time = push.time())</td>
 <td data-label="From">${push.source()}</td>
 <td data-label="Node">${push.node()}</td>
 <td data-label="Status" class="n">${push.status()}</td>
-<td data-label="Count" class="n">${Format.count(push.count())}</td>
+<td data-label="Count" class="n">${DisplayFormat.count(push.count())}</td>
 </tr>
 @endfor
 </tbody>

@@ -1,10 +1,10 @@
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.PageLayout
 @import java.util.Map
-@param Frame frame
+@param PageLayout frame
 @param String search
 @param String mistake = ""
 @param Map<String, String> kept = java.util.Map.of()
-!{var what = frame.tab() == Frame.Tab.REFUSED ? "Search jobs and labels" : "Search jobs, metrics and labels";}
+!{var what = frame.tab() == PageLayout.Tab.REFUSED ? "Search jobs and labels" : "Search jobs, metrics and labels";}
 <h1 class="unseen">${frame.tab().title()}</h1>
 <form class="search" role="search" method="get" action="${frame.tab().href()}">
 <label for="q" class="unseen">${what}</label>

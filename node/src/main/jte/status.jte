@@ -1,7 +1,7 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.StatusPage
-@param Frame frame
+@param PageLayout frame
 @param StatusPage page
 @template.layout(frame = frame, title = "Status", content = @`
 <h1>Status</h1>
@@ -10,7 +10,7 @@
 @for(var fact : page.build())
 <div><dt>${fact.name()}</dt><dd class="mono">${fact.value()}</dd></div>
 @endfor
-<div><dt>started</dt><dd>@template.time(frame = frame, time = page.startedAt())<span class="muted"> ${Format.time(page.startedAt())}</span></dd></div>
+<div><dt>started</dt><dd>@template.time(frame = frame, time = page.startedAt())<span class="muted"> ${DisplayFormat.time(page.startedAt())}</span></dd></div>
 </dl></section>
 <section><h2>Storage</h2><dl class="pairs">
 @for(var fact : page.storage())

@@ -1,16 +1,16 @@
-@import dev.quorumgate.http.pages.view.Format
-@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupsPage
 @import dev.quorumgate.http.pages.view.Links
 @import dev.quorumgate.http.pages.view.TrashPage
-@param Frame frame
+@param PageLayout frame
 @param TrashPage page
 @template.layout(frame = frame, title = "Trash", content = @`
 @template.search(frame = frame, search = page.search())
 <div class="found">
-<p><strong>${Format.count(page.groups(), "deleted group")}</strong>@if(page.series() > 0) and <strong>${Format.count(page.series())} deleted series</strong>@endif can be restored</p>
+<p><strong>${DisplayFormat.count(page.groups(), "deleted group")}</strong>@if(page.series() > 0) and <strong>${DisplayFormat.count(page.series())} deleted series</strong>@endif can be restored</p>
 @if(page.paging().total() > 1 && page.mayRestoreAll())
-<button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-warning="${page.jumps().warning()}" data-count="${Long.toString(page.groups())}" data-series="${Long.toString(page.series())}">Restore all${page.series() > 0 ? "" : " " + Format.count(page.groups())}…</button>
+<button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-warning="${page.jumps().warning()}" data-count="${Long.toString(page.groups())}" data-series="${Long.toString(page.series())}">Restore all${page.series() > 0 ? "" : " " + DisplayFormat.count(page.groups())}…</button>
 @endif
 </div>
 @if(page.rows().isEmpty())
@@ -27,18 +27,18 @@
 <div>@template.labels(labels = labels, most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "trash")</div>
 @endfor
 @if(row.series() > 0)
-<span class="muted">${Format.count(row.series())} series of <span class="mono">${row.metricNames()}</span></span>
+<span class="muted">${DisplayFormat.count(row.series())} series of <span class="mono">${row.metricNames()}</span></span>
 @endif
 @if(row.groups() > row.named().size())
-<span class="muted">and ${Format.count(row.groups() - row.named().size())} more</span>
+<span class="muted">and ${DisplayFormat.count(row.groups() - row.named().size())} more</span>
 @endif
 @if(page.jumps().byDeletion().containsKey(row.id()))
-<div><span class="tag warning">totals will jump</span> <span class="muted"><span class="mono">${Format.label(page.jumps().byDeletion().get(row.id()), 80)}</span> is in use again. After a restore, rate() and increase() show the deleted counts as new events.</span></div>
+<div><span class="tag warning">totals will jump</span> <span class="muted"><span class="mono">${DisplayFormat.label(page.jumps().byDeletion().get(row.id()), 80)}</span> is in use again. After a restore, rate() and increase() show the deleted counts as new events.</span></div>
 @endif
 </th>
 <td>@template.time(frame = frame, time = row.time())</td>
 <td data-label="ID" class="n">${row.id()}</td>
-<td class="act">@if(row.restorable() > 0)<button type="button" data-script hidden data-restore="${page.restoring(Long.toString(row.id()))}">Restore ${row.series() > 0 ? Format.count(row.series()) + " series" : Format.count(row.restorable(), "group")}</button>@endif</td>
+<td class="act">@if(row.restorable() > 0)<button type="button" data-script hidden data-restore="${page.restoring(Long.toString(row.id()))}">Restore ${row.series() > 0 ? DisplayFormat.count(row.series()) + " series" : DisplayFormat.count(row.restorable(), "group")}</button>@endif</td>
 </tr>
 @endfor
 </tbody>

@@ -23,7 +23,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.CommandSteps;
+import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.MemberReports;
@@ -78,9 +78,9 @@ class ArchitectureTest {
 
     /** These return a consistent view, a plain value, or a preview of the rules. */
     private static final Set<String> BUILDERS_FOR_READERS = Set.of(
-            "Groups.at",
-            "Groups.permitted",
-            "Groups.unloaded",
+            "StateView.at",
+            "StateView.permitted",
+            "StateView.unloaded",
             "Position.<init>",
             "Failure.<init>",
             "ActiveRules.later",
@@ -279,7 +279,7 @@ class ArchitectureTest {
                 .check(CLASSES);
         noClasses()
                 .that()
-                .haveSimpleName("Normalizer")
+                .haveSimpleName("RequestNormalizer")
                 .should()
                 .callMethodWhere(target(owner(assignableTo(Response.class).or(assignableTo(Callback.class)))))
                 .check(CLASSES);
@@ -322,7 +322,7 @@ class ArchitectureTest {
                 .that(resideInAnyPackage(ours("http", "admin")))
                 .should()
                 .dependOnClassesThat()
-                .belongToAnyOf(CommandLog.class, CommandSteps.class, CommandAudit.class, CommandExecutor.class)
+                .belongToAnyOf(CommandLog.class, MultiEntryCommandRunner.class, CommandAudit.class, CommandExecutor.class)
                 .check(CLASSES);
     }
 

@@ -1,7 +1,7 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.admin.cli.Cli;
-import dev.quorumgate.admin.cli.CommandWords;
+import dev.quorumgate.admin.cli.SubcommandFinder;
 import dev.quorumgate.admin.cli.base.HttpRequests;
 import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.logging.Logging;
@@ -27,7 +27,7 @@ public final class Main {
         HttpRequests.allowHostHeader();
         // empty arguments come from unset variables in start scripts, before the flags of a node
         List<String> arguments =
-                CommandWords.first(Arrays.stream(all).dropWhile(String::isEmpty).toList());
+                SubcommandFinder.first(Arrays.stream(all).dropWhile(String::isEmpty).toList());
         if (arguments.isEmpty() && all.length > 0) {
             System.err.println(
                     "quorumgate: the command is empty; 'quorumgate help' lists the commands, 'quorumgate serve' runs a node");
@@ -48,7 +48,7 @@ public final class Main {
                 // like a Pushgateway, which is started with flags only, or without any arguments
                 if (verb.isEmpty()
                         || verb.startsWith("@")
-                        || (verb.startsWith("--") && !CommandWords.isCommonFlag(verb))) {
+                        || (verb.startsWith("--") && !SubcommandFinder.isCommonFlag(verb))) {
                     ServeCommand.run(arguments);
                     return;
                 }

@@ -4,40 +4,40 @@ import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
-import dev.quorumgate.app.bootstrap.FirstRead;
-import dev.quorumgate.app.bootstrap.FirstRestore;
-import dev.quorumgate.app.bootstrap.OwnClusterReader;
-import dev.quorumgate.app.bootstrap.Takeover;
+import dev.quorumgate.app.bootstrap.InitialCatchUp;
+import dev.quorumgate.app.bootstrap.BootstrapRestore;
+import dev.quorumgate.app.bootstrap.MembershipCheckingReader;
+import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
 import dev.quorumgate.app.bootstrap.TakeoverGate;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.GracefulDrain;
 import dev.quorumgate.app.lifecycle.HeapSizer;
-import dev.quorumgate.app.lifecycle.ServiceManager;
+import dev.quorumgate.app.lifecycle.SystemdNotifier;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.lifecycle.WarmUp;
 import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.app.wiring.ExitNotice;
-import dev.quorumgate.app.wiring.FreeAddress;
-import dev.quorumgate.app.wiring.HeapFlags;
+import dev.quorumgate.app.wiring.BindCheck;
+import dev.quorumgate.app.wiring.HeapFlagsCheck;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
 import dev.quorumgate.app.wiring.LeaderTasks;
-import dev.quorumgate.app.wiring.MissingUsers;
+import dev.quorumgate.app.wiring.MissingUsersCheck;
 import dev.quorumgate.app.wiring.NodeAdmin;
 import dev.quorumgate.app.wiring.NodeAlarms;
 import dev.quorumgate.app.wiring.NodeBackups;
-import dev.quorumgate.app.wiring.NodeCondition;
+import dev.quorumgate.app.wiring.NodeHealthState;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.app.wiring.ScheduledBackups;
-import dev.quorumgate.cluster.alarms.DiskWatch;
-import dev.quorumgate.cluster.alarms.HeapUse;
+import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
+import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.BackupSource;
-import dev.quorumgate.cluster.model.Configuration;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
 import dev.quorumgate.cluster.peer.JoinLoop;
@@ -46,7 +46,7 @@ import dev.quorumgate.cluster.peer.PeerEndpoint;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.common.grpc.RpcTls;
@@ -70,14 +70,14 @@ import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.http.NodeApi;
 import dev.quorumgate.http.NodeServices;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
-import dev.quorumgate.http.scrape.FirstScrape;
+import dev.quorumgate.http.scrape.ScrapeCacheWarmer;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.folder.NodeIdentity;
-import dev.quorumgate.storage.folder.StartLine;
+import dev.quorumgate.storage.folder.ServeCommandLine;
 import dev.quorumgate.storage.rocks.GroupStore;
 import io.grpc.ServerServiceDefinition;
 import java.io.Closeable;
@@ -111,16 +111,16 @@ final class NodeAssembly implements Closeable {
     private final NodeConfig config;
     private final Supervisor supervisor;
     private final ShutdownHook termination;
-    private final NodeCondition condition;
+    private final NodeHealthState condition;
     private final PushSettings pushSettings;
-    private final HeapPlan heap = HeapPlan.ofThisProcess();
+    private final HeapBudgets heap = HeapBudgets.ofThisProcess();
     private final MemoryBudget parsing = MemoryBudget.forParsing(heap);
     private final BuildInfo build = BuildInfo.load();
     private final Instant startedAt = Instant.now();
     private final Closer parts = new Closer();
 
     private final RefusalLog refusals = new RefusalLog();
-    private volatile @Nullable DataFolder data;
+    private volatile @Nullable DataDirectory data;
     private volatile String webUrl = "";
 
     /** Called before anything is closed; does nothing until the node is ready for the first time. */
@@ -130,9 +130,9 @@ final class NodeAssembly implements Closeable {
     private record Storage(
             WebConfigFile webConfig,
             Optional<NodeTls> tls,
-            DataFolder.Identity identity,
+            DataDirectory.Identity identity,
             NodeIdentity own,
-            Optional<Takeover> takeover) {}
+            Optional<PushgatewayTakeover> takeover) {}
 
     /** The Raft node and its links to other members. During a takeover, {@code reader} and {@code commands} wait behind {@code gate}. */
     private record Replication(
@@ -143,7 +143,7 @@ final class NodeAssembly implements Closeable {
             ClusterBootstrap bootstrap,
             NodeAlarms alarms,
             TakeoverGate gate,
-            GroupsReader reader,
+            StateReader reader,
             CommandLog commands) {}
 
     /** What later steps need of the servers and their services. */
@@ -161,7 +161,7 @@ final class NodeAssembly implements Closeable {
         this.config = config;
         this.supervisor = supervisor;
         this.termination = termination;
-        this.condition = new NodeCondition(config, heap, Clock.systemUTC());
+        this.condition = new NodeHealthState(config, heap, Clock.systemUTC());
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
     }
 
@@ -175,8 +175,8 @@ final class NodeAssembly implements Closeable {
                 .addKeyValue("version", build.version())
                 .addKeyValue("java", build.javaVersion())
                 .log("starting Quorumgate");
-        HeapFlags.withOtherWarnings(config).forEach(logger::warn);
-        HeapFlags.requireRoom(config.push());
+        HeapFlagsCheck.withOtherWarnings(config).forEach(logger::warn);
+        HeapFlagsCheck.requireRoom(config.push());
 
         parts.opened("heap sizer", HeapSizer.start());
         Storage storage = openStorage();
@@ -194,19 +194,19 @@ final class NodeAssembly implements Closeable {
         logAddresses(config.cluster());
         Optional<NodeTls> tls = NodeTls.open(config.cluster());
         tls.ifPresent(each -> parts.opened("certificates", each));
-        DataFolder folder = parts.opened(
-                "data directory", DataFolder.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
+        DataDirectory folder = parts.opened(
+                "data directory", DataDirectory.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
         data = folder;
-        FirstRestore.clearInterrupted(config, folder);
-        DiskWatch.requireRoom(config.storage(), config.storageReserveBytes());
-        FirstRestore.runIfAlone(config, folder);
-        Optional<Takeover> takeover = Takeover.due(config);
+        BootstrapRestore.clearInterrupted(config, folder);
+        DiskSpaceMonitor.requireRoom(config.storage(), config.storageReserveBytes());
+        BootstrapRestore.runIfAlone(config, folder);
+        Optional<PushgatewayTakeover> takeover = PushgatewayTakeover.due(config);
         if (takeover.isPresent()) {
             takeover.get().begin();
             supervisor.readiness().setTakingOver(true);
         }
-        DataFolder.Identity identity = DataFolderCheck.of(folder, config.cluster());
-        folder.rememberStart(new StartLine(config.shownFlags().given()));
+        DataDirectory.Identity identity = DataFolderCheck.of(folder, config.cluster());
+        folder.rememberStart(new ServeCommandLine(config.shownFlags().given()));
         return new Storage(webConfig, tls, identity, new NodeIdentity(folder, identity), takeover);
     }
 
@@ -235,8 +235,8 @@ final class NodeAssembly implements Closeable {
         NodeAlarms alarms = new NodeAlarms(config, condition, node, client, files, supervisor, termination, watches);
 
         TakeoverGate gate = new TakeoverGate(this::unreadyBecause);
-        GroupsReader ownReader = new OwnClusterReader(node, node.foreignMembership());
-        GroupsReader reader = storage.takeover().isEmpty()
+        StateReader ownReader = new MembershipCheckingReader(node, node.foreignMembership());
+        StateReader reader = storage.takeover().isEmpty()
                 ? ownReader
                 : gate.before(ownReader, config.scrape().timeout());
         CommandLog commands = storage.takeover().isEmpty()
@@ -297,7 +297,7 @@ final class NodeAssembly implements Closeable {
     /** Starts Raft, and waits until this node can serve reads. That may take until an operator starts or adds other nodes. */
     private void joinCluster(Storage storage, Replication replication, Ports ports)
             throws IOException, InterruptedException {
-        Optional<Takeover> takeover = storage.takeover();
+        Optional<PushgatewayTakeover> takeover = storage.takeover();
         RaftNode node = replication.node();
         ClusterBootstrap bootstrap = replication.bootstrap();
         bootstrap.searchCluster(config.restoreFrom().isPresent(), this::showWaitingForOperator);
@@ -305,14 +305,14 @@ final class NodeAssembly implements Closeable {
         bootstrap.begin(
                 node,
                 clusterId -> {
-                    FreeAddress.require(
+                    BindCheck.require(
                             "--cluster.listen-address", config.cluster().listenAddress());
                     node.start(clusterId);
                 },
                 this::showWaitingForOperator);
-        FirstRead.await(node, reason -> {
+        InitialCatchUp.await(node, reason -> {
             supervisor.readiness().unready(reason);
-            ServiceManager.reportStatus(reason);
+            SystemdNotifier.reportStatus(reason);
         });
         replication.handshake().confirmed();
         if (takeover.isPresent()) {
@@ -326,12 +326,12 @@ final class NodeAssembly implements Closeable {
     /** Starts the background work that needs the replicated state. */
     private void startTasks(Storage storage, Replication replication, Ports ports) {
         RaftNode node = replication.node();
-        MissingUsers.warn(storage.identity().node(), node.latest(), storage.webConfig());
+        MissingUsersCheck.warn(storage.identity().node(), node.latest(), storage.webConfig());
         parts.opened("expiry", LeaderTasks.startExpiry(node, replication.commands(), ports.ruleMetrics()));
         parts.opened(
                 "backlog",
                 LeaderTasks.startBacklogWatch(node, replication.commands(), condition.admission()::tableQuota));
-        parts.opened("first scrape", FirstScrape.start(node.latest(), condition.readMemory()));
+        parts.opened("first scrape", ScrapeCacheWarmer.start(node.latest(), condition.readMemory()));
         ports.schedule()
                 .ifPresent(each -> parts.opened(
                         "scheduled backups", each.start(storage.own().get())));
@@ -352,7 +352,7 @@ final class NodeAssembly implements Closeable {
                 ports.http().addresses().get(0),
                 !storage.webConfig().state().config().passwords().isEmpty(),
                 build.version());
-        ServiceManager.reportStarted(banner.node());
+        SystemdNotifier.reportStarted(banner.node());
         banner.print(); // last, because standard output may block
     }
 
@@ -373,14 +373,14 @@ final class NodeAssembly implements Closeable {
         ServerLimits limits = ServerLimits.of(
                 heap, config.push().bodyBytesMax(), webConfig.state().tls().isPresent());
         NodeApi api = new NodeApi(services, config.web(), webConfig, limits);
-        HeapUse use = condition.heapUse();
+        HeapUsage use = condition.heapUse();
         services.metrics().showHeap(use, limits.pushes()::waiting);
         HttpServer http = parts.opened("HTTP", api.serve());
-        use.add(HeapPlan.Part.CONNECTIONS, http::connectionBytes);
-        use.add(HeapPlan.Part.HEADERS, limits.headers()::usedBytes);
-        use.add(HeapPlan.Part.PUSHES, limits.pushes()::usedBytes);
-        use.add(HeapPlan.Part.BODIES, limits.bodies().memory()::usedBytes);
-        use.add(HeapPlan.Part.PARSING, parsing::usedBytes);
+        use.add(HeapBudgets.Part.CONNECTIONS, http::connectionBytes);
+        use.add(HeapBudgets.Part.HEADERS, limits.headers()::usedBytes);
+        use.add(HeapBudgets.Part.PUSHES, limits.pushes()::usedBytes);
+        use.add(HeapBudgets.Part.BODIES, limits.bodies().memory()::usedBytes);
+        use.add(HeapBudgets.Part.PARSING, parsing::usedBytes);
         if (config.otlp().grpcAddress().isPresent()) {
             parts.opened(
                     "OTLP over gRPC",
@@ -390,7 +390,7 @@ final class NodeAssembly implements Closeable {
     }
 
     private void markStopping() {
-        DataFolder folder = data;
+        DataDirectory folder = data;
         try {
             if (folder != null) {
                 folder.markStopping();
@@ -488,8 +488,8 @@ final class NodeAssembly implements Closeable {
     }
 
     /** For clients that use the gRPC health service instead of {@code /-/ready}. */
-    private OwnerThread reportHealth(RpcServer rpc) {
-        OwnerThread thread = new OwnerThread("grpc-health");
+    private SingleThreadExecutor reportHealth(RpcServer rpc) {
+        SingleThreadExecutor thread = new SingleThreadExecutor("grpc-health");
         thread.every(
                 READINESS_PAUSE_MILLIS,
                 () -> rpc.tellHealth(
@@ -498,7 +498,7 @@ final class NodeAssembly implements Closeable {
         return thread;
     }
 
-    private NodeMetrics metrics(DataFolder.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
+    private NodeMetrics metrics(DataDirectory.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
         NodeMetrics metrics =
                 new NodeMetrics(build, config.cluster().isAlone() ? Optional.empty() : Optional.of(identity.node()));
         metrics.showReplication(node::status, node::statistics);
@@ -522,9 +522,9 @@ final class NodeAssembly implements Closeable {
     }
 
     private NodeServices services(
-            DataFolder.Identity identity,
+            DataDirectory.Identity identity,
             RaftNode node,
-            GroupsReader reader,
+            StateReader reader,
             CommandAppender appender,
             NodeMetrics metrics,
             NodeAdmin admin) {
@@ -561,8 +561,8 @@ final class NodeAssembly implements Closeable {
                 admin::clusterId,
                 () -> hasNoClusterFlags && node.configuration().all().size() <= 1,
                 config.cluster().join().isEmpty()
-                        ? new Configuration(-1, initial, List.of())
-                        : new Configuration(-1, List.of(), initial),
+                        ? new ClusterConfiguration(-1, initial, List.of())
+                        : new ClusterConfiguration(-1, List.of(), initial),
                 node::status,
                 node::statistics,
                 admin::report,
@@ -598,7 +598,7 @@ final class NodeAssembly implements Closeable {
     /** The operator must start or add a node next, so {@code systemctl start} has to return. */
     private void showWaitingForOperator(String waiting) {
         showWaiting(waiting);
-        ServiceManager.reportStarted(waiting);
+        SystemdNotifier.reportStarted(waiting);
     }
 
     /** The largest request from other nodes and operators, including pushes that only another node accepts. */
@@ -613,7 +613,7 @@ final class NodeAssembly implements Closeable {
         try {
             return RpcServer.start(address.toSocketAddress(), tls, messageBytesMax(), services);
         } catch (IOException | RuntimeException e) {
-            throw FreeAddress.refusal("--admin.listen-address", address, e);
+            throw BindCheck.refusal("--admin.listen-address", address, e);
         }
     }
 
@@ -621,13 +621,13 @@ final class NodeAssembly implements Closeable {
         try {
             return api.serveOtlp(address, http);
         } catch (IOException | RuntimeException e) {
-            throw FreeAddress.refusal("--otlp.grpc-listen-address", address, e);
+            throw BindCheck.refusal("--otlp.grpc-listen-address", address, e);
         }
     }
 
     /** Confirms regularly that this node is current, so that the age of its view is known when the majority is lost. */
-    private static OwnerThread keepConfirming(RaftNode node, Duration maxStaleness) {
-        OwnerThread thread = new OwnerThread("freshness");
+    private static SingleThreadExecutor keepConfirming(RaftNode node, Duration maxStaleness) {
+        SingleThreadExecutor thread = new SingleThreadExecutor("freshness");
         thread.every(
                 Math.max(FRESHNESS_PAUSE_MILLIS_MIN, maxStaleness.toMillis() / 10),
                 () -> Futures.whenDone(node.linearizable(), (groups, failure) -> {}));

@@ -1,18 +1,18 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
-import dev.quorumgate.app.bootstrap.FirstRestore;
-import dev.quorumgate.app.bootstrap.Takeover;
-import dev.quorumgate.app.wiring.FreeAddress;
-import dev.quorumgate.app.wiring.HeapFlags;
+import dev.quorumgate.app.bootstrap.BootstrapRestore;
+import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
+import dev.quorumgate.app.wiring.BindCheck;
+import dev.quorumgate.app.wiring.HeapFlagsCheck;
 import dev.quorumgate.app.wiring.NodeTls;
-import dev.quorumgate.cluster.alarms.DiskWatch;
-import dev.quorumgate.cluster.recovery.DataCheck;
+import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
+import dev.quorumgate.cluster.recovery.DataIntegrityCheck;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.webconfig.WebConfigFile;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +65,7 @@ final class Preflight {
         Preflight preflight = new Preflight(config);
         preflight.checkFiles();
         preflight.checkOverlaps();
-        preflight.run(() -> HeapFlags.requireRoom(config.push()));
+        preflight.run(() -> HeapFlagsCheck.requireRoom(config.push()));
         if (scope != Scope.CONFIG) {
             // first, because a stopping process uses its addresses until it releases the folder
             preflight.run(() -> preflight.checkDataFolder(scope == Scope.ALL));
@@ -75,14 +75,14 @@ final class Preflight {
             preflight.checkOtherProcesses();
         }
         if (scope == Scope.ALL) {
-            preflight.run(() -> Takeover.due(config));
+            preflight.run(() -> PushgatewayTakeover.due(config));
         }
         preflight.addWarnings(scope);
         return new Result(preflight.problems.stream().distinct().toList(), preflight.warnings);
     }
 
     private void addWarnings(Scope scope) {
-        warnings.addAll(HeapFlags.withOtherWarnings(config));
+        warnings.addAll(HeapFlagsCheck.withOtherWarnings(config));
         config.backups()
                 .map(NodeConfig.Backups::folder)
                 .filter(folder -> !Files.isDirectory(folder) || !Files.isWritable(folder))
@@ -133,11 +133,11 @@ final class Preflight {
     private void checkPermissions() {
         if (!isProvidedBySystemd(config.storage())) {
             run(() -> {
-                DataFolder.requireWritable(config.storage());
-                DataFolder.requireWritable(DataLayout.raft(config.storage()));
+                DataDirectory.requireWritable(config.storage());
+                DataDirectory.requireWritable(DataLayout.raft(config.storage()));
             });
         }
-        listeners().forEach(each -> run(() -> FreeAddress.requirePermitted(each.flag(), each.address())));
+        listeners().forEach(each -> run(() -> BindCheck.requirePermitted(each.flag(), each.address())));
     }
 
     /** The other checks bind one address at a time, so they cannot find two flags with the same one. */
@@ -170,7 +170,7 @@ final class Preflight {
     }
 
     private void requireFree(Listener listener) {
-        run(() -> FreeAddress.require(listener.flag(), listener.address()));
+        run(() -> BindCheck.require(listener.flag(), listener.address()));
     }
 
     private List<Listener> listeners() {
@@ -193,19 +193,19 @@ final class Preflight {
     }
 
     private void checkDataFolder(boolean withContent) throws IOException, InterruptedException {
-        Path disk = DataFolder.requireWritable(config.storage());
-        run(() -> DiskWatch.requireRoom(disk, config.storageReserveBytes()));
-        Optional<DataFolder> used = DataFolder.openIfUsedBefore(config.storage(), NodeAssembly.PREDECESSOR_MAX);
+        Path disk = DataDirectory.requireWritable(config.storage());
+        run(() -> DiskSpaceMonitor.requireRoom(disk, config.storageReserveBytes()));
+        Optional<DataDirectory> used = DataDirectory.openIfUsedBefore(config.storage(), NodeAssembly.PREDECESSOR_MAX);
         if (used.isEmpty()
                 && config.restoreFrom().isPresent()
                 && config.cluster().join().isEmpty()
                 && !config.cluster().autoJoins()) {
-            FirstRestore.requireBackup(config.restoreFrom().get());
+            BootstrapRestore.requireBackup(config.restoreFrom().get());
         }
         if (used.isPresent()) {
-            try (DataFolder folder = used.get()) {
+            try (DataDirectory folder = used.get()) {
                 if (withContent) {
-                    DataCheck.requireReadable(folder, DataFolderCheck.dryRun(folder, config.cluster()));
+                    DataIntegrityCheck.requireReadable(folder, DataFolderCheck.dryRun(folder, config.cluster()));
                 }
             }
         }

@@ -1,8 +1,8 @@
 package dev.quorumgate.app;
 
-import dev.quorumgate.app.bootstrap.FirstRestore;
-import dev.quorumgate.app.bootstrap.RemovedException;
-import dev.quorumgate.app.bootstrap.StartOverException;
+import dev.quorumgate.app.bootstrap.BootstrapRestore;
+import dev.quorumgate.app.bootstrap.MemberRemovedException;
+import dev.quorumgate.app.bootstrap.RestartBootstrapException;
 import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
@@ -12,7 +12,7 @@ import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import java.io.IOException;
 import java.security.Security;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ final class ServeCommand {
         Logging.configure(config.log());
         try {
             start(config, arguments, new ShutdownHook());
-        } catch (RemovedException e) {
+        } catch (MemberRemovedException e) {
             Logging.endWith(complaint(e));
             Runtime.getRuntime().halt(NodeExitCode.REMOVED.number());
         } catch (IOException | InvalidConfigException e) {
@@ -105,15 +105,15 @@ final class ServeCommand {
         termination.stops(node::close, node::closeAtOnce);
         try {
             node.start();
-        } catch (StartOverException e) {
+        } catch (RestartBootstrapException e) {
             logger.info(e.getMessage());
             node.closeAtOnce();
             List<String> next = new ArrayList<>(arguments);
             if (e.join().isPresent()) {
                 next.add("--cluster.join=" + e.join().get());
             } else {
-                try (DataFolder folder = DataFolder.open(config.storage())) {
-                    FirstRestore.run(config, folder);
+                try (DataDirectory folder = DataDirectory.open(config.storage())) {
+                    BootstrapRestore.run(config, folder);
                 }
             }
             start(NodeConfigReader.read(next, System.getenv()), next, termination);

@@ -6,7 +6,7 @@ import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.lifecycle.TrainingClient;
 import dev.quorumgate.app.logging.Logging;
-import dev.quorumgate.common.tls.Authorities;
+import dev.quorumgate.common.tls.CaCertificates;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.ListenAddress;
@@ -113,7 +113,7 @@ public final class TrainingRun {
                 || Cli.run(List.of("tls", "node", "localhost", "--dir=" + folder), printer, printer) != 0) {
             throw new IOException(output.toString());
         }
-        return Authorities.clientContext(PemFiles.certificates(folder.resolve(PemFiles.AUTHORITIES)))
+        return CaCertificates.clientContext(PemFiles.certificates(folder.resolve(PemFiles.AUTHORITIES)))
                 .getSocketFactory();
     }
 

@@ -1,6 +1,6 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
@@ -20,9 +20,9 @@ final class ArgumentFiles {
     private static final int FILES_MAX = 100;
 
     private final Map<String, String> environment;
-    private final Problems<Flag> problems;
+    private final ValidationErrors<Flag> problems;
 
-    ArgumentFiles(Map<String, String> environment, Problems<Flag> problems) {
+    ArgumentFiles(Map<String, String> environment, ValidationErrors<Flag> problems) {
         this.environment = environment;
         this.problems = problems;
     }

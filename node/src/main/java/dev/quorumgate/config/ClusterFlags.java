@@ -1,9 +1,9 @@
 package dev.quorumgate.config;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
-import dev.quorumgate.common.text.Problems;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.storage.folder.DataDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,15 +22,15 @@ final class ClusterFlags {
     private static final String ALL_INTERFACES = "";
 
     private final FlagValues values;
-    private final Problems<Flag> problems;
+    private final ValidationErrors<Flag> problems;
     private final Machine machine;
     private final ListenAddress listen;
     private final ListenAddress adminListen;
     private final List<ListenAddress> join;
     private final boolean isListGiven;
-    private final Optional<Members> members;
+    private final Optional<InitialMembers> members;
 
-    ClusterFlags(FlagValues values, Problems<Flag> problems, Machine machine) {
+    ClusterFlags(FlagValues values, ValidationErrors<Flag> problems, Machine machine) {
         this.values = values;
         this.problems = problems;
         this.machine = machine;
@@ -69,7 +69,7 @@ final class ClusterFlags {
         return new NodeConfig.Cluster(
                 self,
                 // a returning member joins as well; then the list only provides the address of this node
-                members.filter(all -> joined.isEmpty()).orElseGet(() -> new Members(List.of(self))),
+                members.filter(all -> joined.isEmpty()).orElseGet(() -> new InitialMembers(List.of(self))),
                 !isListGiven && join.isEmpty(),
                 joined,
                 autoJoins,
@@ -90,8 +90,8 @@ final class ClusterFlags {
     }
 
     /** Whether the data folder belongs to a cluster that did not begin with this list and this node. */
-    private static boolean hasOutgrown(Members list, Path storage) {
-        return DataFolder.identityIn(storage)
+    private static boolean hasOutgrown(InitialMembers list, Path storage) {
+        return DataDirectory.identityIn(storage)
                 .filter(own -> own.isJoining()
                         || (own.founded() && !own.initialMembers().equals(list.canonical())))
                 .isPresent();
@@ -126,7 +126,7 @@ final class ClusterFlags {
     }
 
     /** This node in the list. It is empty after a mistake, and for a further node that has the flags of the first ones. */
-    private Optional<Member> selfIn(Members all) {
+    private Optional<Member> selfIn(InitialMembers all) {
         String names = all.all().stream().map(Member::name).collect(Collectors.joining(", "));
         if (values.isGiven(Flag.CLUSTER_NODE_ID)) {
             String name = values.get(Flag.CLUSTER_NODE_ID);
@@ -152,10 +152,10 @@ final class ClusterFlags {
         return here.stream().findFirst();
     }
 
-    private List<Member> candidatesIn(Members all) {
+    private List<Member> candidatesIn(InitialMembers all) {
         // The default name holds wherever that member could listen, unless another one has the name of this machine.
         boolean listensAnyway = values.isGiven(Flag.CLUSTER_LISTEN_ADDRESS)
-                && all.except(FIRST_NAME).stream().noneMatch(other -> OwnHost.isNamed(other.host(), machine));
+                && all.except(FIRST_NAME).stream().noneMatch(other -> AdvertisedHost.isNamed(other.host(), machine));
         Optional<Member> first = all.named(FIRST_NAME)
                 .filter(member -> listensAnyway || machine.locate(member.host()).isHere());
         if (first.isPresent()) {
@@ -165,7 +165,7 @@ final class ClusterFlags {
         List<Member> there = all.all().stream()
                 .filter(member -> member.raftAddress().equals(advertised))
                 .toList();
-        List<Member> found = there.isEmpty() ? OwnHost.among(all, machine) : there;
+        List<Member> found = there.isEmpty() ? AdvertisedHost.among(all, machine) : there;
         // The flags may be checked on a machine that is not a member.
         return found.isEmpty() && join.isEmpty()
                 ? all.named(FIRST_NAME).stream().toList()
@@ -214,7 +214,7 @@ final class ClusterFlags {
         return remoteMember()
                 .filter(any -> !hasListenHost())
                 .map(other ->
-                        storedHost.or(() -> OwnHost.writtenLike(other, machine)).orElse(""))
+                        storedHost.or(() -> AdvertisedHost.writtenLike(other, machine)).orElse(""))
                 .map(host -> new ListenAddress(host, listen.port()))
                 .orElse(listen);
     }
@@ -265,7 +265,7 @@ final class ClusterFlags {
             case INTERFACE, UNKNOWN -> false;
             case LOOPBACK -> !Member.isLoopback(host) && !sharesMachineWithAll(self);
             // This is NAT, or else a wrong --cluster.node-id, with which the start must fail.
-            case ELSEWHERE -> values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS) || OwnHost.isNamed(host, machine);
+            case ELSEWHERE -> values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS) || AdvertisedHost.isNamed(host, machine);
         };
         return Optional.of(new ListenAddress(needsAllInterfaces ? ALL_INTERFACES : host, port));
     }

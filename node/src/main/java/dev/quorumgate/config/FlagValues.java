@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.common.text.Problems;
-import dev.quorumgate.common.text.Spelling;
+import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.common.text.SpellingSuggestions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -14,13 +14,13 @@ final class FlagValues {
     private static final String NEGATION = "no-";
 
     private final Map<Flag, List<String>> given = new EnumMap<>(Flag.class);
-    private final Problems<Flag> problems;
+    private final ValidationErrors<Flag> problems;
 
     /**
      * Reads {@code --flag=value}, {@code --flag value}, {@code --switch}, {@code --no-switch} and {@code @FILE}. The command
      * line wins over the environment.
      */
-    FlagValues(List<String> commandLine, Map<String, String> environment, Problems<Flag> problems) {
+    FlagValues(List<String> commandLine, Map<String, String> environment, ValidationErrors<Flag> problems) {
         this.problems = problems;
         readArguments(new ArgumentFiles(environment, problems).expand(commandLine));
         readEnvironment(environment);
@@ -77,7 +77,7 @@ final class FlagValues {
             if (flag.isEmpty()) {
                 String value = hasValue ? parts[1] : valueFollows ? arguments.get(i + 1) : "";
                 problems.add(
-                        "--" + name + ": " + ForeignFlags.advice(name, value).orElseGet(() -> unknown(name)));
+                        "--" + name + ": " + UnsupportedFlags.advice(name, value).orElseGet(() -> unknown(name)));
                 i += valueFollows ? 1 : 0; // its value, if it is a separate argument, is not another mistake
             } else if (negated.isPresent() && hasValue) {
                 problems.add("--" + name + ": takes no value; write " + flag.get() + "=true or =false");
@@ -98,7 +98,7 @@ final class FlagValues {
             return "write a flag as --name=value, and each flag as a separate argument";
         }
         return "unknown flag"
-                + Spelling.likely(name, Flag.all().stream().map(Flag::flagName).toList())
+                + SpellingSuggestions.likely(name, Flag.all().stream().map(Flag::flagName).toList())
                         .map(near -> "; did you mean --" + near + "?")
                         .orElse("; --help lists them all");
     }

@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +31,7 @@ public final class MemberListParser {
      * @param problems receives a sentence for each mistake
      * @return empty if there are mistakes
      */
-    public static Optional<Members> parse(String text, Consumer<String> problems) {
+    public static Optional<InitialMembers> parse(String text, Consumer<String> problems) {
         List<Member> members = new ArrayList<>();
         boolean isValid = true;
         for (String entry : text.split(",", -1)) {
@@ -47,7 +47,7 @@ public final class MemberListParser {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Members(members));
+            return Optional.of(new InitialMembers(members));
         } catch (IllegalArgumentException e) {
             problems.accept(e.getMessage() + " in '" + text + "'");
             return Optional.empty();

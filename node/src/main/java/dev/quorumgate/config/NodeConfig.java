@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -38,7 +38,7 @@ public record NodeConfig(
         Scrape scrape,
         Raft raft,
         Log log,
-        ShownFlags shownFlags,
+        FlagDisplayValues shownFlags,
         List<String> warnings) {
     /**
      * HTTP.
@@ -116,7 +116,7 @@ public record NodeConfig(
      */
     public record Cluster(
             Member self,
-            Members initialMembers,
+            InitialMembers initialMembers,
             boolean isAlone,
             List<String> join,
             boolean autoJoins,
@@ -174,7 +174,7 @@ public record NodeConfig(
      * Limits for stored data and pushes; {@link #NONE} has none.
      *
      * @param groups stored groups
-     * @param series stored series in all groups, as counted by {@code Groups.seriesCount}
+     * @param series stored series in all groups, as counted by {@code StateView.seriesCount}
      * @param seriesPerPush series in one push
      * @param labels labels of a series, including grouping labels
      * @param labelNameBytes in UTF-8

@@ -2,7 +2,7 @@ package dev.quorumgate.config;
 
 import com.google.re2j.PatternSyntaxException;
 import dev.quorumgate.common.text.ByteCount;
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.tls.PemFiles;
 import java.nio.file.InvalidPathException;
@@ -36,7 +36,7 @@ public final class NodeConfigReader {
     private static final String URL_FORMS =
             "a URL such as 'https://example.org/pushgateway/' or a path such as '/pushgateway'";
 
-    private final Problems<Flag> problems = new Problems<>();
+    private final ValidationErrors<Flag> problems = new ValidationErrors<>();
     private final FlagValues values;
     private final ClusterFlags clusterFlags;
 
@@ -137,11 +137,11 @@ public final class NodeConfigReader {
                         choice(Flag.LOG_FORMAT, NodeConfig.Log.Format.values()),
                         bool(Flag.LOG_ACCESS)),
                 shownFlags(web.routePrefix(), storage),
-                warnings(Environment.warnings(environment, values), web, cluster));
+                warnings(EnvironmentCheck.warnings(environment, values), web, cluster));
     }
 
     /** The values of all flags, two of them as the Pushgateway shows them. */
-    private ShownFlags shownFlags(String routePrefix, Path storage) {
+    private FlagDisplayValues shownFlags(String routePrefix, Path storage) {
         SortedMap<String, String> shown = new TreeMap<>();
         Flag.all().forEach(flag -> shown.put(flag.flagName(), String.join(",", values.getAll(flag))));
         shown.put(Flag.WEB_ROUTE_PREFIX.flagName(), routePrefix);
@@ -149,7 +149,7 @@ public final class NodeConfigReader {
         shown.put(Flag.PERSISTENCE_INTERVAL.flagName(), persistenceInterval());
         String url = values.get(Flag.WEB_EXTERNAL_URL);
         shown.put(Flag.WEB_EXTERNAL_URL.flagName(), withoutPassword(url));
-        return new ShownFlags(
+        return new FlagDisplayValues(
                 shown,
                 values.asArguments().stream()
                         .map(flag -> flag.replace(url, withoutPassword(url)))

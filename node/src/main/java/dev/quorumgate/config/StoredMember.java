@@ -2,7 +2,7 @@ package dev.quorumgate.config;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,11 +16,11 @@ record StoredMember(String name, Optional<String> host) {
 
     /** Reads a folder without taking its lock. The result is empty for a folder without data. */
     static Optional<StoredMember> in(Path storage) {
-        return DataFolder.identityIn(storage)
+        return DataDirectory.identityIn(storage)
                 .map(identity -> new StoredMember(identity.node(), host(storage, identity)));
     }
 
-    private static Optional<String> host(Path storage, DataFolder.Identity identity) {
+    private static Optional<String> host(Path storage, DataDirectory.Identity identity) {
         try {
             return StoredConfiguration.read(storage, identity.clusterId()).stream()
                     .flatMap(members -> members.all().stream())

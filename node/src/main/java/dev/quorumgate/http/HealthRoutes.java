@@ -1,12 +1,12 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.auth.MembershipHeaders;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,14 +28,14 @@ final class HealthRoutes {
 
     private volatile Optional<Read> latestRead = Optional.empty();
     private final Readiness readiness;
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final Supplier<CompletableFuture<Boolean>> confirmsLeadership;
     private final MembershipHeaders membership;
 
     /** @param confirmsLeadership asks a majority whether this node leads */
     HealthRoutes(
             Readiness readiness,
-            GroupsReader reader,
+            StateReader reader,
             Supplier<CompletableFuture<Boolean>> confirmsLeadership,
             MembershipHeaders membership) {
         this.membership = membership;
@@ -75,7 +75,7 @@ final class HealthRoutes {
 
     private CompletableFuture<Optional<String>> notCurrentBecause() {
         long begun = System.nanoTime();
-        CompletableFuture<Groups> reading = reader.linearizable();
+        CompletableFuture<StateView> reading = reader.linearizable();
         Futures.whenDone(reading, (groups, failure) -> {
             if (failure == null) {
                 latestRead = Optional.of(new Read(begun, System.nanoTime() - begun));
@@ -118,9 +118,9 @@ final class HealthRoutes {
 
     private static void answer(Context ctx, Optional<String> problem) {
         if (problem.isPresent()) {
-            Answer.error(ctx, 503, problem.get());
+            PlainResponse.error(ctx, 503, problem.get());
         } else {
-            Answer.text(ctx, 200, "OK");
+            PlainResponse.text(ctx, 200, "OK");
         }
     }
 }

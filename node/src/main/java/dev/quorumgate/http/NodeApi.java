@@ -1,26 +1,26 @@
 package dev.quorumgate.http;
 
-import static dev.quorumgate.http.auth.Guard.ADMIN;
-import static dev.quorumgate.http.auth.Guard.CORS;
-import static dev.quorumgate.http.auth.Guard.SAME_SITE;
-import static dev.quorumgate.http.auth.Guard.SAME_SITE_IF_AUTHENTICATED;
+import static dev.quorumgate.http.auth.RouteGuard.ADMIN;
+import static dev.quorumgate.http.auth.RouteGuard.CORS;
+import static dev.quorumgate.http.auth.RouteGuard.SAME_SITE;
+import static dev.quorumgate.http.auth.RouteGuard.SAME_SITE_IF_AUTHENTICATED;
 
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.auth.Admission;
+import dev.quorumgate.http.auth.RequestAuthenticator;
 import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.auth.Cors;
 import dev.quorumgate.http.auth.CsrfCheck;
-import dev.quorumgate.http.auth.Guard;
+import dev.quorumgate.http.auth.RouteGuard;
 import dev.quorumgate.http.auth.MembershipHeaders;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.otlp.OtlpReceiver;
 import dev.quorumgate.http.otlp.OtlpRoutes;
 import dev.quorumgate.http.pages.PageAsset;
 import dev.quorumgate.http.pages.PageRoutes;
-import dev.quorumgate.http.pages.PageViews;
+import dev.quorumgate.http.pages.PageDataLoader;
 import dev.quorumgate.http.push.DeleteHandler;
 import dev.quorumgate.http.push.MultiPushHandler;
 import dev.quorumgate.http.push.PingHandler;
@@ -33,17 +33,17 @@ import dev.quorumgate.http.query.OpenApi;
 import dev.quorumgate.http.query.SeriesRoutesV2;
 import dev.quorumgate.http.query.TrashRoutesV2;
 import dev.quorumgate.http.scrape.ScrapeHandler;
-import dev.quorumgate.http.server.Counted;
-import dev.quorumgate.http.server.Failures;
+import dev.quorumgate.http.server.HandlerLabel;
+import dev.quorumgate.http.server.RequestFailureHandler;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.InProcessServer;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.NormalizedRequest;
 import dev.quorumgate.http.server.OtlpAnswer;
 import dev.quorumgate.http.server.PushQueueHandler;
-import dev.quorumgate.http.server.Refusals;
+import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
-import dev.quorumgate.http.server.SendingSlots;
+import dev.quorumgate.http.server.ResponseLimiter;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.http.server.UnmatchedRequests;
@@ -60,8 +60,8 @@ import java.util.List;
 /**
  * The HTTP API of a node: every Javalin route, handler and exception mapper.
  *
- * <p>Paths here lack the route prefix, and each GET route also answers HEAD; see {@link NormalizedRequest}. A route names its {@link Guard}s,
- * and the label under which it is {@link Counted}. If two routes match, the first one answers.
+ * <p>Paths here lack the route prefix, and each GET route also answers HEAD; see {@link NormalizedRequest}. A route names its {@link RouteGuard}s,
+ * and the label under which it is {@link HandlerLabel}. If two routes match, the first one answers.
  */
 public final class NodeApi {
     /** The routes of a group end in one of these. {@code GroupingKeyPath} reads the rest: any number of labels, whose bytes may be invalid. */
@@ -73,7 +73,7 @@ public final class NodeApi {
     private final ServerLimits limits;
     private final PushSettings settings;
     private final LinearizableReads reads;
-    private final Admission admission;
+    private final RequestAuthenticator admission;
     private final MembershipHeaders membership;
 
     /** @param webConfig is followed from the start of the server on */
@@ -86,9 +86,9 @@ public final class NodeApi {
         this.reads = new LinearizableReads(
                 node.reader(),
                 node.readMemory(),
-                new SendingSlots(ServerLimits.API_READS_MAX, SendingSlots.SLOW_AFTER, "query API responses"));
+                new ResponseLimiter(ServerLimits.API_READS_MAX, ResponseLimiter.SLOW_AFTER, "query API responses"));
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
-        this.admission = new Admission(webConfig::state, node.metrics());
+        this.admission = new RequestAuthenticator(webConfig::state, node.metrics());
     }
 
     /**
@@ -144,15 +144,15 @@ public final class NodeApi {
         config.events.serverStopped(admission::close);
         config.events.handlerAdded(cors::add);
 
-        config.routes.before(Failures::rememberContext);
+        config.routes.before(RequestFailureHandler::rememberContext);
         config.routes.before(RequestBodies::closeIfLengthIsAmbiguous);
         config.routes.before(cors::answerPreflight);
         config.routes.before(cors::addHeaders);
         config.routes.before(auth);
         config.routes.before(membership::refuseIfSingle);
         config.routes.before(PushQueueHandler::refuseDeletionWithoutTurn);
-        config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf, cors));
-        config.routes.afterMatched(ctx -> Counted.count(ctx, node.metrics()));
+        config.routes.beforeMatched(ctx -> RouteGuard.check(ctx, node.reader(), csrf, cors));
+        config.routes.afterMatched(ctx -> HandlerLabel.count(ctx, node.metrics()));
         config.routes.after(PushQueueHandler::closeTicket);
         config.routes.after(limits.bodies()::discardIfRefused);
     }
@@ -161,16 +161,16 @@ public final class NodeApi {
         UnmatchedRequests unmatched = new UnmatchedRequests();
         config.events.handlerAdded(unmatched::add);
 
-        config.routes.exception(RequestException.class, Refusals::send);
+        config.routes.exception(RequestException.class, ErrorResponses::send);
         config.routes.exception(
-                InvalidParameterException.class, (e, ctx) -> Refusals.send(RequestException.of(e), ctx));
+                InvalidParameterException.class, (e, ctx) -> ErrorResponses.send(RequestException.of(e), ctx));
         config.routes.exception(MethodNotAllowedResponse.class, unmatched::methodNotAllowed);
         config.routes.exception(EndpointNotFound.class, (e, ctx) -> unmatched.notFound(ctx));
         config.routes.exception(Exception.class, (e, ctx) -> {
-            Failures.end(e, ctx);
+            RequestFailureHandler.end(e, ctx);
             cors.addHeaders(ctx); // a failure clears the headers
         });
-        config.router.javaLangErrorHandler(Failures::end);
+        config.router.javaLangErrorHandler(RequestFailureHandler::end);
     }
 
     private void pushes(RoutesConfig routes) {
@@ -178,37 +178,37 @@ public final class NodeApi {
         DeleteHandler delete = new DeleteHandler(settings.names(), node.deletions());
 
         for (String key : GROUPING_KEYS) {
-            routes.put("/metrics" + key, push::put, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
-            routes.post("/metrics" + key, push::post, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
-            routes.delete("/metrics" + key, delete::delete, Counted.as("delete"), SAME_SITE);
+            routes.put("/metrics" + key, push::put, HandlerLabel.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
+            routes.post("/metrics" + key, push::post, HandlerLabel.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
+            routes.delete("/metrics" + key, delete::delete, HandlerLabel.as("delete"), SAME_SITE);
         }
         PingHandler ping = new PingHandler(node.pushes(), limits.bodies());
         for (String key : GROUPING_KEYS) {
-            routes.get("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
-            routes.post("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
-            routes.put("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
+            routes.get("/ping" + key, ping, HandlerLabel.as("ping"), SAME_SITE);
+            routes.post("/ping" + key, ping, HandlerLabel.as("ping"), SAME_SITE);
+            routes.put("/ping" + key, ping, HandlerLabel.as("ping"), SAME_SITE);
         }
         if (web.adminApi()) {
-            routes.put("/api/v1/admin/wipe", delete::wipe, Counted.as("wipe"), SAME_SITE);
+            routes.put("/api/v1/admin/wipe", delete::wipe, HandlerLabel.as("wipe"), SAME_SITE);
         }
     }
 
     private void otlp(RoutesConfig routes) {
         OtlpRoutes otlp = new OtlpRoutes(new OtlpReceiver(node.pushes()), limits.bodies());
         for (String base : OtlpAnswer.BASES) {
-            routes.post(base + "metrics", otlp::metrics, Counted.as("otlp"), SAME_SITE, CORS);
-            routes.post(base + "traces", OtlpRoutes.refusing("traces"), Counted.as("otlp/traces"));
-            routes.post(base + "logs", OtlpRoutes.refusing("logs"), Counted.as("otlp/logs"));
+            routes.post(base + "metrics", otlp::metrics, HandlerLabel.as("otlp"), SAME_SITE, CORS);
+            routes.post(base + "traces", OtlpRoutes.refusing("traces"), HandlerLabel.as("otlp/traces"));
+            routes.post(base + "logs", OtlpRoutes.refusing("logs"), HandlerLabel.as("otlp/logs"));
         }
     }
 
     private void apiV1(RoutesConfig routes) {
         ApiV1Routes api = new ApiV1Routes(reads, node.info());
 
-        routes.get("/api/v1/metrics", api::metrics, Counted.as("api/v1/metrics"));
-        routes.get("/api/v1/status", api::status, Counted.as("api/v1/status"), ADMIN);
-        routes.options("/api/v1/status", api::options, Counted.as("api/v1/options"), ADMIN);
-        routes.options("/api/v1/*", api::options, Counted.as("api/v1/options"));
+        routes.get("/api/v1/metrics", api::metrics, HandlerLabel.as("api/v1/metrics"));
+        routes.get("/api/v1/status", api::status, HandlerLabel.as("api/v1/status"), ADMIN);
+        routes.options("/api/v1/status", api::options, HandlerLabel.as("api/v1/options"), ADMIN);
+        routes.options("/api/v1/*", api::options, HandlerLabel.as("api/v1/options"));
     }
 
     /** {@code openapi.json} describes these routes, and a test compares the two. */
@@ -226,34 +226,34 @@ public final class NodeApi {
                 node.readiness(),
                 node.reader());
 
-        routes.post("/api/v2/push", push, Counted.as("api/v2/push"), SAME_SITE, CORS);
-        routes.get("/api/v2/groups", groups::list, Counted.as("api/v2/groups"));
-        routes.delete("/api/v2/groups", groups::deleteMatching, Counted.as("api/v2/groups"), SAME_SITE);
+        routes.post("/api/v2/push", push, HandlerLabel.as("api/v2/push"), SAME_SITE, CORS);
+        routes.get("/api/v2/groups", groups::list, HandlerLabel.as("api/v2/groups"));
+        routes.delete("/api/v2/groups", groups::deleteMatching, HandlerLabel.as("api/v2/groups"), SAME_SITE);
         for (String key : GROUPING_KEYS) {
-            routes.get("/api/v2/groups" + key, groups::one, Counted.as("api/v2/group"));
-            routes.delete("/api/v2/groups" + key, groups::deleteOne, Counted.as("api/v2/group"), SAME_SITE);
-            routes.delete("/api/v2/series" + key, series::delete, Counted.as("api/v2/series"), SAME_SITE);
+            routes.get("/api/v2/groups" + key, groups::one, HandlerLabel.as("api/v2/group"));
+            routes.delete("/api/v2/groups" + key, groups::deleteOne, HandlerLabel.as("api/v2/group"), SAME_SITE);
+            routes.delete("/api/v2/series" + key, series::delete, HandlerLabel.as("api/v2/series"), SAME_SITE);
         }
-        routes.get("/api/v2/jobs", jobs::jobs, Counted.as("api/v2/jobs"));
-        routes.post("/api/v2/jobs/retire", jobs::retire, Counted.as("api/v2/retire"), SAME_SITE);
-        routes.get("/api/v2/refused-pushes", jobs::refusedPushes, Counted.as("api/v2/refused-pushes"));
-        routes.get("/api/v2/trash", trash::list, Counted.as("api/v2/trash"));
-        routes.post("/api/v2/trash/restore", trash::restore, Counted.as("api/v2/restore"), SAME_SITE);
-        routes.get("/api/v2/cluster", self::cluster, Counted.as("api/v2/cluster"), ADMIN);
-        routes.get("/api/v2/status", self::status, Counted.as("api/v2/status"), ADMIN);
-        routes.get("/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), Counted.as("api/v2/openapi"));
+        routes.get("/api/v2/jobs", jobs::jobs, HandlerLabel.as("api/v2/jobs"));
+        routes.post("/api/v2/jobs/retire", jobs::retire, HandlerLabel.as("api/v2/retire"), SAME_SITE);
+        routes.get("/api/v2/refused-pushes", jobs::refusedPushes, HandlerLabel.as("api/v2/refused-pushes"));
+        routes.get("/api/v2/trash", trash::list, HandlerLabel.as("api/v2/trash"));
+        routes.post("/api/v2/trash/restore", trash::restore, HandlerLabel.as("api/v2/restore"), SAME_SITE);
+        routes.get("/api/v2/cluster", self::cluster, HandlerLabel.as("api/v2/cluster"), ADMIN);
+        routes.get("/api/v2/status", self::status, HandlerLabel.as("api/v2/status"), ADMIN);
+        routes.get("/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), HandlerLabel.as("api/v2/openapi"));
     }
 
     private void quit(RoutesConfig routes) {
         QuitRoutes quit = new QuitRoutes(web.lifecycle(), node.quit());
 
-        routes.put("/-/quit", quit::stop, Counted.as("quit"), ADMIN, SAME_SITE);
-        routes.post("/-/quit", quit::stop, Counted.as("quit"), ADMIN, SAME_SITE);
+        routes.put("/-/quit", quit::stop, HandlerLabel.as("quit"), ADMIN, SAME_SITE);
+        routes.post("/-/quit", quit::stop, HandlerLabel.as("quit"), ADMIN, SAME_SITE);
         if (web.routePrefix().isEmpty()) {
-            routes.get("/-/quit", quit::hint, Counted.as("quit"), ADMIN);
+            routes.get("/-/quit", quit::hint, HandlerLabel.as("quit"), ADMIN);
         } else {
             // As in the Pushgateway, the hint does not move with the route prefix.
-            routes.get(NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::hint, Counted.as("quit"));
+            routes.get(NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::hint, HandlerLabel.as("quit"));
         }
     }
 
@@ -276,26 +276,26 @@ public final class NodeApi {
     private void health(RoutesConfig routes) {
         HealthRoutes health = new HealthRoutes(node.readiness(), node.reader(), node.confirmsLeadership(), membership);
 
-        routes.get("/-/healthy", health::healthy, Counted.as("healthy"));
-        routes.get("/-/ready", health::ready, Counted.as("ready"));
-        routes.get("/-/leader", health::leader, Counted.as("leader"));
+        routes.get("/-/healthy", health::healthy, HandlerLabel.as("healthy"));
+        routes.get("/-/ready", health::ready, HandlerLabel.as("ready"));
+        routes.get("/-/leader", health::leader, HandlerLabel.as("leader"));
     }
 
     private void pages(RoutesConfig routes) {
-        PageViews views = new PageViews(node.nodeName(), node.reader(), node.readiness(), node.cluster(), web);
+        PageDataLoader views = new PageDataLoader(node.nodeName(), node.reader(), node.readiness(), node.cluster(), web);
         PageRoutes pages = new PageRoutes(views, reads, node.info(), node.cluster(), web, settings.names());
 
-        routes.get("/", pages::first, Counted.as("status"));
-        routes.get("/job", pages::job, Counted.as("job"));
-        routes.get("/groups", pages::groups, Counted.as("groups"));
-        routes.get("/group", pages::group, Counted.as("group"));
-        routes.get("/group.txt", pages::text, Counted.as("group"));
-        routes.get("/refused", pages::refused, Counted.as("refused"));
-        routes.get("/trash", pages::trash, Counted.as("trash"));
-        routes.get("/rules", pages::rules, Counted.as("rules"));
-        routes.get("/docs", pages::manual, Counted.as("docs"));
-        routes.get("/cluster", pages::cluster, Counted.as("cluster"), ADMIN);
-        routes.get("/status", pages::status, Counted.as("status"), ADMIN);
-        PageAsset.all().forEach((name, asset) -> routes.get("/static/" + name, asset, Counted.as("static")));
+        routes.get("/", pages::first, HandlerLabel.as("status"));
+        routes.get("/job", pages::job, HandlerLabel.as("job"));
+        routes.get("/groups", pages::groups, HandlerLabel.as("groups"));
+        routes.get("/group", pages::group, HandlerLabel.as("group"));
+        routes.get("/group.txt", pages::text, HandlerLabel.as("group"));
+        routes.get("/refused", pages::refused, HandlerLabel.as("refused"));
+        routes.get("/trash", pages::trash, HandlerLabel.as("trash"));
+        routes.get("/rules", pages::rules, HandlerLabel.as("rules"));
+        routes.get("/docs", pages::manual, HandlerLabel.as("docs"));
+        routes.get("/cluster", pages::cluster, HandlerLabel.as("cluster"), ADMIN);
+        routes.get("/status", pages::status, HandlerLabel.as("status"), ADMIN);
+        PageAsset.all().forEach((name, asset) -> routes.get("/static/" + name, asset, HandlerLabel.as("static")));
     }
 }

@@ -1,13 +1,13 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.Readiness;
-import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.http.server.ReadMemoryBudget;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -24,17 +24,17 @@ public record NodeServices(
         String nodeName,
         PushService pushes,
         DeletionService deletions,
-        GroupsReader reader,
+        StateReader reader,
         Supplier<CompletableFuture<Boolean>> confirmsLeadership,
         Readiness readiness,
         NodeMetrics metrics,
         NodeInfo info,
         ClusterInfo cluster,
         Duration maxStaleness,
-        ReadMemory readMemory,
+        ReadMemoryBudget readMemory,
         Runnable quit) {
     /** The same node, with another destination for pushes and their metrics. */
-    public NodeServices withPushes(PushService service, GroupsReader views, NodeMetrics counts) {
+    public NodeServices withPushes(PushService service, StateReader views, NodeMetrics counts) {
         return new NodeServices(
                 nodeName,
                 service,

@@ -1,6 +1,6 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.NormalizedRequest;
 import dev.quorumgate.http.server.Requests;
 import io.javalin.http.Context;
@@ -23,10 +23,10 @@ final class QuitRoutes {
 
     void stop(Context ctx) {
         if (enabled) {
-            Answer.text(ctx, 200, "Requesting termination... Goodbye!");
+            PlainResponse.text(ctx, 200, "Requesting termination... Goodbye!");
             quit.run(); // which waits for this request, as for all others
         } else {
-            Answer.text(ctx, 403, "Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
+            PlainResponse.text(ctx, 403, "Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
         }
     }
 
@@ -35,9 +35,9 @@ final class QuitRoutes {
         if (Requests.isHead(ctx)) {
             boolean isOutsidePrefix = ctx.path().startsWith(NormalizedRequest.OUTSIDE_PREFIX);
             ctx.header(Header.ALLOW, isOutsidePrefix ? "GET, OPTIONS" : "GET, OPTIONS, POST, PUT");
-            Answer.error(ctx, 405, "Method Not Allowed");
+            PlainResponse.error(ctx, 405, "Method Not Allowed");
         } else {
-            Answer.text(ctx, 405, "Only POST or PUT requests allowed.");
+            PlainResponse.text(ctx, 405, "Only POST or PUT requests allowed.");
         }
     }
 }

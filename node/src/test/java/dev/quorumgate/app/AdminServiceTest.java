@@ -10,7 +10,7 @@ import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.common.grpc.RpcChannels;
-import dev.quorumgate.common.grpc.SingleHop;
+import dev.quorumgate.common.grpc.ForwardingHeader;
 import dev.quorumgate.config.NodeConfigReader;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.CreateSnapshotRequest;
@@ -295,7 +295,7 @@ class AdminServiceTest {
     @Test
     void executesForwardedCommands() {
         AdminServiceGrpc.AdminServiceBlockingStub handedOn =
-                AdminServiceGrpc.newBlockingStub(SingleHop.marking(channel, "n2", "n1"));
+                AdminServiceGrpc.newBlockingStub(ForwardingHeader.marking(channel, "n2", "n1"));
 
         assertThatThrownBy(() -> handedOn.transferLeadership(TransferLeadershipRequest.getDefaultInstance()))
                 .hasMessageContaining("no other voter");
@@ -304,7 +304,7 @@ class AdminServiceTest {
     @Test
     void refusesCommandsForwardedForAnotherNode() {
         AdminServiceGrpc.AdminServiceBlockingStub handedOn =
-                AdminServiceGrpc.newBlockingStub(SingleHop.marking(channel, "n2", "n3"));
+                AdminServiceGrpc.newBlockingStub(ForwardingHeader.marking(channel, "n2", "n3"));
 
         assertThatThrownBy(() -> handedOn.createSnapshot(
                         CreateSnapshotRequest.newBuilder().setName("n3").build()))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -139,8 +139,8 @@ class ClusterFlagsTest {
 
     @Test
     void theFirstNodeKeepsItsNameWhenItGetsTheFlagToJoin() throws Exception {
-        try (DataFolder folder = DataFolder.open(storage)) {
-            folder.mark(DataFolder.Identity.fresh("n1", "cluster", "folder", "").founding());
+        try (DataDirectory folder = DataDirectory.open(storage)) {
+            folder.mark(DataDirectory.Identity.fresh("n1", "cluster", "folder", "").founding());
         }
 
         assertThat(read(Hosts.DEBIAN, "join=host1").cluster().self()).hasToString("n1=host2:9191:9192");

@@ -1,16 +1,16 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.cluster.log.AbandonedException;
+import dev.quorumgate.cluster.log.CommandAbandonedException;
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.LogTap;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * Takes the place of replication, in memory and under the control of a test. Commands and reads are answered immediately,
  * held until they are released, or failed. Each command is a separate log entry, one second after the previous one; the record of a refusal takes no time.
  */
-public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
+public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     static final String THREAD = "memory-log";
 
     /** The time of the first command, Unix seconds. */
@@ -39,7 +39,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
     private final List<Command> commands = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private final List<BooleanSupplier> heldWanted = new ArrayList<>();
-    private Groups groups = Groups.EMPTY;
+    private StateView groups = StateView.EMPTY;
     private boolean holding;
     private boolean holdingReads;
     private Optional<RuntimeException> appendFailure = Optional.empty();
@@ -61,7 +61,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
 
     /** Forgets everything, also what a test has told it to do. */
     public synchronized void clear() {
-        groups = Groups.EMPTY;
+        groups = StateView.EMPTY;
         commands.clear();
         held.clear();
         heldWanted.clear();
@@ -161,15 +161,15 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
             if (isWanted.getAsBoolean()) {
                 answer(command, outcome);
             } else {
-                outcome.completeExceptionally(new AbandonedException());
+                outcome.completeExceptionally(new CommandAbandonedException());
             }
         });
         return outcome;
     }
 
     @Override
-    public synchronized CompletableFuture<Groups> linearizable() {
-        CompletableFuture<Groups> view = new CompletableFuture<>();
+    public synchronized CompletableFuture<StateView> linearizable() {
+        CompletableFuture<StateView> view = new CompletableFuture<>();
         whenLetGo(holdingReads, () -> answer(view));
         return view;
     }
@@ -180,7 +180,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
     }
 
     @Override
-    public synchronized Groups latest() {
+    public synchronized StateView latest() {
         return groups;
     }
 
@@ -211,7 +211,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
             long index = groups.position().appliedIndex() + 1;
             Instant time =
                     clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index - refusalCount()));
-            Transition step = LogTap.apply(
+            StateTransition step = LogTap.apply(
                     this,
                     groups,
                     new Batch(
@@ -226,9 +226,9 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
         outcome.complete(applied);
     }
 
-    private void answer(CompletableFuture<Groups> view) {
+    private void answer(CompletableFuture<StateView> view) {
         Optional<RuntimeException> failure;
-        Groups latest;
+        StateView latest;
         synchronized (this) {
             failure = readFailure;
             latest = groups;

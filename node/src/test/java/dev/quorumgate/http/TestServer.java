@@ -6,13 +6,13 @@ import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.FakeCluster;
 import dev.quorumgate.admin.service.UnchangingMembership;
 import dev.quorumgate.cluster.model.ClusterView;
-import dev.quorumgate.cluster.model.Configuration;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
-import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.common.concurrent.PauseDetector;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.config.AllowedOrigins;
@@ -35,9 +35,9 @@ import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.PushQueue;
-import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.http.server.ReadMemoryBudget;
 import dev.quorumgate.http.server.RequestBodies;
-import dev.quorumgate.http.server.SendingSlots;
+import dev.quorumgate.http.server.ResponseLimiter;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.apply.TestRules;
@@ -64,7 +64,7 @@ import java.util.function.Supplier;
 public final class TestServer implements AutoCloseable {
     public static final String NODE = "n1";
     public static final int BODY_BYTES_MAX = 1 << 20;
-    public static final Configuration MEMBERS = new Configuration(
+    public static final ClusterConfiguration MEMBERS = new ClusterConfiguration(
             -1,
             List.of(
                     new Member(NODE, "host1", 9191, 9192),
@@ -72,7 +72,7 @@ public final class TestServer implements AutoCloseable {
                     new Member("n3", "fd00::3", 9191, 9192)),
             List.of());
     /** By the log, in which a member has moved. */
-    public static final Configuration ADDRESSES = new Configuration(
+    public static final ClusterConfiguration ADDRESSES = new ClusterConfiguration(
             1, List.of(new Member(NODE, "host1", 9191, 9192), new Member("n2", "moved", 9191, 9192)), List.of());
 
     public static final Instant STARTED_AT = Instant.parse("2026-05-27T10:00:00.123456789Z");
@@ -111,7 +111,7 @@ public final class TestServer implements AutoCloseable {
     public final PushQueue queue;
     public final MemoryBudget headers = new MemoryBudget(16 << 20, Long.MAX_VALUE);
 
-    public final ReadMemory readMemory = new ReadMemory(new HeapPlan(64 << 20));
+    public final ReadMemoryBudget readMemory = new ReadMemoryBudget(new HeapBudgets(64 << 20));
 
     private TestServer(Setup setup) throws IOException {
         readiness.ready();
@@ -204,7 +204,7 @@ public final class TestServer implements AutoCloseable {
                 },
                 NodeConfig.Web.on(List.of(new ListenAddress("localhost", 0))),
                 WebConfigFile.open(Optional.empty()),
-                ServerLimits.of(HeapPlan.ofThisProcess(), BODY_BYTES_MAX, false));
+                ServerLimits.of(HeapBudgets.ofThisProcess(), BODY_BYTES_MAX, false));
     }
 
     /** Opens the port for OTLP over gRPC. */
@@ -268,11 +268,11 @@ public final class TestServer implements AutoCloseable {
         private Duration grace = RequestBodies.Pace.DEFAULT.grace();
         private long bytesPerSecond = RequestBodies.Pace.DEFAULT.bytesPerSecond();
         private Duration slowAfter = RequestBodies.Pace.DEFAULT.slowAfter();
-        private SendingSlots scrapes = new SendingSlots(ServerLimits.SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes");
+        private ResponseLimiter scrapes = new ResponseLimiter(ServerLimits.SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
         private Duration idleTimeout = ServerLimits.IDLE_TIMEOUT;
         private int restingMax = 5000;
         private PushQueue queue = new PushQueue(64 << 20, ServerLimits.PUSHES_WAITING_MAX);
-        private PauseWatch pauses = PauseWatch.ofThisProcess();
+        private PauseDetector pauses = PauseDetector.ofThisProcess();
         private Duration held = CommandAppender.HELD;
 
         public Setup unchecked() {
@@ -396,7 +396,7 @@ public final class TestServer implements AutoCloseable {
 
         /** The number of concurrent scrapes, and the time after which a slow one may be aborted. */
         public Setup scrapes(int atOnce, Duration maxWait) {
-            scrapes = new SendingSlots(atOnce, maxWait, "scrapes");
+            scrapes = new ResponseLimiter(atOnce, maxWait, "scrapes");
             return this;
         }
 
@@ -406,7 +406,7 @@ public final class TestServer implements AutoCloseable {
         }
 
         /** What says whether this process has just stood still. */
-        public Setup pauses(PauseWatch watch) {
+        public Setup pauses(PauseDetector watch) {
             pauses = watch;
             return this;
         }

@@ -65,7 +65,7 @@ class KillTest {
 
     private static String lastAboutMembers(NodeLog log) {
         return log.lines().stream()
-                .filter(line -> line.contains("caller=SilentMembers"))
+                .filter(line -> line.contains("caller=UnreachableMemberLogger"))
                 .reduce("", (earlier, later) -> later);
     }
 

@@ -15,7 +15,7 @@ import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import dev.quorumgate.storage.rocks.GroupStore;
@@ -186,8 +186,8 @@ public final class SampleJobs {
         commands.computeIfAbsent(now.minus(ago), time -> new ArrayList<>()).add(command);
     }
 
-    private Groups applyAll() {
-        Groups groups = Groups.EMPTY;
+    private StateView applyAll() {
+        StateView groups = StateView.EMPTY;
         for (Map.Entry<Instant, List<Command>> entry : commands.entrySet()) {
             long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, entry.getKey());
             for (Command command : entry.getValue()) {
@@ -200,13 +200,13 @@ public final class SampleJobs {
     }
 
     private Path save(Path folder) throws IOException {
-        Groups groups = applyAll();
+        StateView groups = applyAll();
         Path checkpoint = folder.resolve("checkpoint");
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             store.load();
             store.checkpoint(groups, 1, checkpoint);
         }
-        Groups.Position at = groups.position();
+        StateView.Position at = groups.position();
         BackupManifest manifest = new BackupManifest(
                 CLUSTER,
                 "n1",

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.recovery.SurvivingFolders;
+import dev.quorumgate.cluster.recovery.RecoverySources;
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
@@ -87,7 +87,7 @@ class UpgradeTest {
     void opensTheDataOfAnEarlierVersion(Path version, TestRun run) throws Exception {
         Path data = unpacked(version, run);
         // A running node records the newest format at once, which changes the hash.
-        try (SurvivingFolders folder = SurvivingFolders.take(List.of(data))) {
+        try (RecoverySources folder = RecoverySources.take(List.of(data))) {
             assertThat("%016x".formatted(folder.plan().best().contents().hash()))
                     .isEqualTo(
                             Files.readString(version.resolve("data-hash.txt")).strip());

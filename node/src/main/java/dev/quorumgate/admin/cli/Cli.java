@@ -225,7 +225,7 @@ public final class Cli {
             List<String> unknown = unmatched.getUnmatched();
             boolean isFlag = unknown.get(0).startsWith("-");
             boolean isVerb = mistake.getCommandLine().getSubcommands().size() > 0;
-            if (isVerb && isFlag && CommandWords.isCommonFlag(unknown.get(0))) {
+            if (isVerb && isFlag && SubcommandFinder.isCommonFlag(unknown.get(0))) {
                 return "expected a command";
             }
             return (isFlag ? "unknown flag " : isVerb ? "unknown command " : "unexpected argument ") + "'"

@@ -1,21 +1,21 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.admin.service.base.Errors;
-import dev.quorumgate.admin.service.base.Forwarding;
-import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.admin.service.base.RpcBudget;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.CallForwarder;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.admin.service.base.BoundedRpcExecutor;
 import dev.quorumgate.admin.service.members.MembershipCalls;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Membership;
-import dev.quorumgate.common.grpc.Deadlines;
+import dev.quorumgate.common.grpc.DefaultDeadlineInterceptor;
 import dev.quorumgate.common.grpc.RpcChannels;
-import dev.quorumgate.common.grpc.SingleHop;
+import dev.quorumgate.common.grpc.ForwardingHeader;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.CommandAppender;
-import dev.quorumgate.gateway.telemetry.RefusalTally;
+import dev.quorumgate.gateway.telemetry.RefusalCounts;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.proto.admin.AddMemberRequest;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
@@ -96,13 +96,13 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         return thread;
     });
     private final ClusterAdmin admin;
-    private final RpcBudget budget;
-    private final Forwarding forwarding;
+    private final BoundedRpcExecutor budget;
+    private final CallForwarder forwarding;
     private final StatusCalls status;
     private final LeadershipCalls leadership;
     private final DrainCalls drains;
-    private final StateCalls state;
-    private final Verification verification;
+    private final SnapshotCalls state;
+    private final ReplicaVerifier verification;
     private final AlarmCalls alarms;
     private final GroupCalls groups;
     private final SeriesCalls series;
@@ -125,22 +125,22 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
             ClusterAdmin admin,
             Membership membership,
             RpcChannels channels,
-            GroupsReader reader,
+            StateReader reader,
             CommandAppender appender,
             PushService pushService,
             DeletionService deletions,
-            RefusalTally refusals,
+            RefusalCounts refusals,
             BackupSource backupSource,
             Supplier<HostDiagnostics> surroundings,
             List<String> flagsOfNewNodes) {
         this.admin = admin;
-        budget = new RpcBudget(new Errors(admin::clusterId));
-        forwarding = new Forwarding(admin, channels);
+        budget = new BoundedRpcExecutor(new GrpcErrors(admin::clusterId));
+        forwarding = new CallForwarder(admin, channels);
         status = new StatusCalls(admin);
         leadership = new LeadershipCalls(admin, forwarding);
         drains = new DrainCalls(admin);
-        state = new StateCalls(admin, forwarding);
-        verification = new Verification(admin);
+        state = new SnapshotCalls(admin, forwarding);
+        verification = new ReplicaVerifier(admin);
         alarms = new AlarmCalls(admin, forwarding, verification);
         NameRules names = pushService.settings().names();
         groups = new GroupCalls(admin, reader, deletions, names);
@@ -163,9 +163,9 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
                 AdminServiceGrpc.getReplaceMemberMethod().getFullMethodName(), LONG);
         return ServerInterceptors.intercept(
                 this,
-                new Deadlines(longer, clock),
-                new Operators(),
-                new SingleHop(() -> admin.self().id().toString()));
+                new DefaultDeadlineInterceptor(longer, clock),
+                new OperatorIdentity(),
+                new ForwardingHeader(() -> admin.self().id().toString()));
     }
 
     @Override

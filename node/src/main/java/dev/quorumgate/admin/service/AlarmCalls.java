@@ -1,15 +1,15 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Errors;
-import dev.quorumgate.admin.service.base.Forwarding;
-import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.CallForwarder;
+import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.SilentMemberException;
-import dev.quorumgate.common.grpc.SingleHop;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
+import dev.quorumgate.common.grpc.ForwardingHeader;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.AlarmKind;
 import dev.quorumgate.proto.admin.ClearAlarmsReply;
@@ -18,20 +18,20 @@ import dev.quorumgate.proto.admin.ClearAlarmsRequest;
 /** Clears alarms whose cause is gone. Each member checks the alarms that it has raised. */
 final class AlarmCalls {
     private final ClusterAdmin admin;
-    private final Forwarding forwarding;
-    private final Verification verification;
+    private final CallForwarder forwarding;
+    private final ReplicaVerifier verification;
 
-    AlarmCalls(ClusterAdmin admin, Forwarding forwarding, Verification verification) {
+    AlarmCalls(ClusterAdmin admin, CallForwarder forwarding, ReplicaVerifier verification) {
         this.admin = admin;
         this.forwarding = forwarding;
         this.verification = verification;
     }
 
     ClearAlarmsReply clear(ClearAlarmsRequest request, CallDeadline deadline) throws Exception {
-        if (SingleHop.isForwarded()) {
+        if (ForwardingHeader.isForwarded()) {
             return here(request);
         }
-        ClusterView view = Round.ask(admin, deadline);
+        ClusterView view = MemberPoll.ask(admin, deadline);
         boolean needsComparison = view.reports().values().stream()
                 .flatMap(report -> report.alarms().stream())
                 .anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED && isRequested(alarm, request));
@@ -45,7 +45,7 @@ final class AlarmCalls {
             } else if (view.of(member.id()).isPresent()) {
                 reply.mergeFrom(forwarding.call(member, AdminServiceGrpc.getClearAlarmsMethod(), request, deadline));
             } else if (member.name().equals(request.getMember())) {
-                throw new SilentMemberException(
+                throw new MemberUnreachableException(
                         member.name(),
                         member.adminAddress(),
                         member.name() + " cannot be queried: "
@@ -54,7 +54,7 @@ final class AlarmCalls {
         }
         boolean isFiltered = !request.getMember().isEmpty() || request.getKind() != AlarmKind.ALARM_KIND_UNSPECIFIED;
         if (isFiltered && reply.getClearedCount() + reply.getRemainingCount() == 0 && !needsComparison) {
-            throw Errors.notFound("there is no such alarm; see: quorumgate alarm list");
+            throw GrpcErrors.notFound("there is no such alarm; see: quorumgate alarm list");
         }
         return reply.build();
     }

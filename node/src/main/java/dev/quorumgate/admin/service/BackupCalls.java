@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.admin.service.base.PartStream;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.admin.service.base.ChunkedOutputStream;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
@@ -34,16 +34,16 @@ final class BackupCalls {
                     .asRuntimeException();
         }
         try {
-            PartStream<BackupPart> parts = new PartStream<>(
+            ChunkedOutputStream<BackupPart> parts = new ChunkedOutputStream<>(
                     out, bytes -> BackupPart.newBuilder().setBytes(bytes).build());
             long groups = source.writeTo(parts, allowStale);
             parts.flush();
-            AuditLog.write(Operators.current(), BACKUP, AuditLog.DONE, groups);
+            AuditLog.write(OperatorIdentity.current(), BACKUP, AuditLog.DONE, groups);
         } catch (FlowControlledStream.NobodyListensException e) {
-            AuditLog.write(Operators.current(), BACKUP, AuditLog.UNKNOWN, 0);
+            AuditLog.write(OperatorIdentity.current(), BACKUP, AuditLog.UNKNOWN, 0);
             throw e;
         } catch (IOException e) {
-            AuditLog.write(Operators.current(), BACKUP, AuditLog.UNKNOWN, 0);
+            AuditLog.write(OperatorIdentity.current(), BACKUP, AuditLog.UNKNOWN, 0);
             logger.warn("a backup was aborted: {}", e.getMessage());
             throw Status.UNAVAILABLE
                     .withDescription(e.getMessage())

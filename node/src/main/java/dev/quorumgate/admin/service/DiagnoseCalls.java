@@ -1,18 +1,18 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Forwarding;
-import dev.quorumgate.admin.service.base.Round;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.admin.service.base.CallForwarder;
+import dev.quorumgate.admin.service.base.MemberPoll;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.grpc.PortCheck;
-import dev.quorumgate.gateway.rules.Logins;
-import dev.quorumgate.gateway.rules.UserReview;
+import dev.quorumgate.gateway.rules.AuthenticationConfig;
+import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.DiagnoseRequest;
@@ -34,8 +34,8 @@ final class DiagnoseCalls {
     private static final Duration REACH = Duration.ofMillis(1500);
 
     private final ClusterAdmin admin;
-    private final Forwarding forwarding;
-    private final GroupsReader reader;
+    private final CallForwarder forwarding;
+    private final StateReader reader;
     private final Supplier<HostDiagnostics> surroundings;
 
     /**
@@ -43,12 +43,12 @@ final class DiagnoseCalls {
      *
      * @param unknown the members that do not answer, or run a version that does not report them
      */
-    record MemberLogins(Map<String, Logins> known, List<String> unknown) {
+    record MemberLogins(Map<String, AuthenticationConfig> known, List<String> unknown) {
         static final MemberLogins NOT_ASKED = new MemberLogins(Map.of(), List.of());
     }
 
     DiagnoseCalls(
-            ClusterAdmin admin, Forwarding forwarding, GroupsReader reader, Supplier<HostDiagnostics> surroundings) {
+            ClusterAdmin admin, CallForwarder forwarding, StateReader reader, Supplier<HostDiagnostics> surroundings) {
         this.admin = admin;
         this.forwarding = forwarding;
         this.reader = reader;
@@ -69,11 +69,11 @@ final class DiagnoseCalls {
 
     /** Asks all members. A short round comes first, so that a member that hangs does not use up the time of the call. */
     MemberLogins logins(CallDeadline deadline) {
-        ClusterView view = Round.ask(admin, deadline);
-        Map<String, Logins> known = new HashMap<>();
+        ClusterView view = MemberPoll.ask(admin, deadline);
+        Map<String, AuthenticationConfig> known = new HashMap<>();
         List<String> unknown = new ArrayList<>();
         for (Member member : view.configuration().all()) {
-            Optional<Logins> logins = forwarding.isSelf(member.name())
+            Optional<AuthenticationConfig> logins = forwarding.isSelf(member.name())
                     ? Optional.of(surroundings.get().logins())
                     : view.of(member.id()).flatMap(report -> loginsOf(member, deadline));
             logins.ifPresentOrElse(found -> known.put(member.name(), found), () -> unknown.add(member.name()));
@@ -81,13 +81,13 @@ final class DiagnoseCalls {
         return new MemberLogins(known, unknown);
     }
 
-    private Optional<Logins> loginsOf(Member member, CallDeadline deadline) {
+    private Optional<AuthenticationConfig> loginsOf(Member member, CallDeadline deadline) {
         DiagnoseRequest request =
                 DiagnoseRequest.newBuilder().setSkipReach(true).build();
         try {
             DiagnoseReply reply = forwarding.call(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
-            return reply.hasLogins() ? Optional.of(Logins.of(reply.getLogins())) : Optional.empty();
-        } catch (SilentMemberException | StatusRuntimeException e) {
+            return reply.hasLogins() ? Optional.of(AuthenticationConfig.of(reply.getLogins())) : Optional.empty();
+        } catch (MemberUnreachableException | StatusRuntimeException e) {
             return Optional.empty();
         }
     }
@@ -115,16 +115,16 @@ final class DiagnoseCalls {
                 .setJavaProfile(around.java().profile())
                 .setJavaCacheFile(around.java().cacheFile())
                 .setUsesJavaCache(around.java().usesCache())
-                .setJavaTzdataVersion(ZoneData.javaVersion())
-                .setSystemTzdataVersion(ZoneData.systemVersion())
-                .addAllScheduleZones(ZoneData.scheduleZones(reader.latest()))
+                .setJavaTzdataVersion(TzdataVersions.javaVersion())
+                .setSystemTzdataVersion(TzdataVersions.systemVersion())
+                .addAllScheduleZones(TzdataVersions.scheduleZones(reader.latest()))
                 .setStoragePath(around.storage().toString())
                 .setStorageKind(around.storageKind())
                 .setLogins(around.logins().message())
                 .setHeapHolders(around.heapHolders())
                 .addAllFlagWarnings(around.flagWarnings())
                 .addAllAccessUsers(
-                        UserReview.of(reader.latest().rules().document()).users());
+                        AccessUserCheck.of(reader.latest().rules().document()).users());
         for (HostDiagnostics.Certificate each : around.certificates()) {
             reply.addCertificatesBuilder()
                     .setUse(each.use())

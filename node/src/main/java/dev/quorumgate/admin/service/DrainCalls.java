@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RefusedException;
@@ -26,12 +26,12 @@ final class DrainCalls {
     private static final long QUEUED_MILLIS_MAX = 10_000;
 
     private final ClusterAdmin admin;
-    private final StopCheck stopCheck;
+    private final SafeStopCheck stopCheck;
     private volatile List<String> loggedAway = List.of();
 
     DrainCalls(ClusterAdmin admin) {
         this.admin = admin;
-        this.stopCheck = new StopCheck(admin);
+        this.stopCheck = new SafeStopCheck(admin);
     }
 
     /** Returns when another node leads, or when this one has to stay the leader. */
@@ -40,8 +40,8 @@ final class DrainCalls {
             admin.stopPermission().revoke();
             return reply(admin.setDrained(false)).build();
         }
-        OtherVoters others = new OtherVoters(
-                Round.ask(admin, deadline),
+        PeerVoterStatus others = new PeerVoterStatus(
+                MemberPoll.ask(admin, deadline),
                 admin.self(),
                 request.getForceClusterId().equals(admin.clusterId()));
         boolean isLeaving = request.getBeforeStop()
@@ -59,13 +59,13 @@ final class DrainCalls {
                 : reply(drain(others, deadline.left())).build();
     }
 
-    private SetDrainedReply beforeStop(SetDrainedRequest request, OtherVoters others, CallDeadline deadline)
+    private SetDrainedReply beforeStop(SetDrainedRequest request, PeerVoterStatus others, CallDeadline deadline)
             throws InterruptedException {
         StopPermission permission = admin.stopPermission();
         long waitMillis = request.hasWaitMillis() ? Math.max(0, request.getWaitMillis()) : QUEUED_MILLIS_MAX;
         permission.queueFor(Duration.ofMillis(Math.min(waitMillis, QUEUED_MILLIS_MAX)));
         if (others.olderVersionGoesFirst() && permission.state() != StopState.PERMITTED) {
-            return answer(admin.setDrained(false), new StopCheck.Result(Stop.COSTS_MAJORITY, others));
+            return answer(admin.setDrained(false), new SafeStopCheck.Result(Stop.COSTS_MAJORITY, others));
         }
         // A check without any time left would find no majority.
         boolean before = drain(others, deadline.left().dividedBy(2));
@@ -73,7 +73,7 @@ final class DrainCalls {
     }
 
     /** Drains this node, and waits for another leader. Returns whether it was drained before. */
-    private boolean drain(OtherVoters others, Duration time) throws InterruptedException {
+    private boolean drain(PeerVoterStatus others, Duration time) throws InterruptedException {
         long end = System.nanoTime() + time.toNanos();
         boolean before = admin.setDrained(true);
         while (others.hasReady() && leads() && end - System.nanoTime() > 0) {
@@ -82,7 +82,7 @@ final class DrainCalls {
         return before;
     }
 
-    private SetDrainedReply answer(boolean before, StopCheck.Result result) {
+    private SetDrainedReply answer(boolean before, SafeStopCheck.Result result) {
         List<String> away = result.others().unreadyNames();
         List<String> stopping = result.others().stoppingNames();
         boolean waits = result.stop() == Stop.COSTS_MAJORITY;

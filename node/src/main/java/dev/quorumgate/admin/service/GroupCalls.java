@@ -2,23 +2,23 @@ package dev.quorumgate.admin.service;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Errors;
-import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.admin.service.base.PartStream;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.admin.service.base.ChunkedOutputStream;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.GroupDeletion;
-import dev.quorumgate.gateway.jobs.JobJudge;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.GroupSize;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.rules.GroupRules;
-import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.gateway.scrape.GroupTextWriter;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
@@ -37,7 +37,7 @@ import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.FilterOutputStream;
@@ -61,11 +61,11 @@ final class GroupCalls {
     private static final long TEXT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
     private final ClusterAdmin admin;
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final DeletionService deletions;
     private final NameRules names;
 
-    GroupCalls(ClusterAdmin admin, GroupsReader reader, DeletionService deletions, NameRules names) {
+    GroupCalls(ClusterAdmin admin, StateReader reader, DeletionService deletions, NameRules names) {
         this.admin = admin;
         this.reader = reader;
         this.deletions = deletions;
@@ -89,7 +89,7 @@ final class GroupCalls {
     }
 
     GetGroupReply get(GetGroupRequest request, CallDeadline deadline) throws Exception {
-        Groups view = view(deadline);
+        StateView view = view(deadline);
         Group group = group(request, view);
         return GetGroupReply.newBuilder()
                 .setSummary(details(view, group))
@@ -98,16 +98,16 @@ final class GroupCalls {
     }
 
     void stream(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out) throws Exception {
-        Groups view = view(deadline);
+        StateView view = view(deadline);
         Group group = group(request, view);
         out.send(GroupPart.newBuilder().setSummary(details(view, group)).build());
-        PartStream<GroupPart> parts = new PartStream<>(
+        ChunkedOutputStream<GroupPart> parts = new ChunkedOutputStream<>(
                 out, bytes -> GroupPart.newBuilder().setExposition(bytes).build());
-        GroupText.write(group, parts);
+        GroupTextWriter.write(group, parts);
         parts.flush();
     }
 
-    private Group group(GetGroupRequest request, Groups view) {
+    private Group group(GetGroupRequest request, StateView view) {
         GroupingKey key = GroupKeys.of(request.getLabelsList(), names);
         Group group = view.byKey().get(key);
         if (group == null) {
@@ -116,8 +116,8 @@ final class GroupCalls {
         return group;
     }
 
-    static StatusRuntimeException noGroup(Groups view, GroupingKey key) {
-        return Errors.notFound("there is no group " + key
+    static StatusRuntimeException noGroup(StateView view, GroupingKey key) {
+        return GrpcErrors.notFound("there is no group " + key
                 + (view.hasJob(key.job())
                         ? "; the job has other groups: 'group list' shows their labels, and -g NAME=VALUE selects one"
                         : ""));
@@ -125,11 +125,11 @@ final class GroupCalls {
 
     DeleteGroupsReply delete(DeleteGroupsRequest request, CallDeadline deadline) throws Exception {
         if (request.getSelector().isEmpty()) {
-            throw Errors.invalid(
+            throw GrpcErrors.invalid(
                     "a selector is needed, such as {job=\"x\"}; to delete all groups, use 'quorumgate wipe'");
         }
         GroupDeletion deletion = new GroupDeletion(
-                new Search(selector(request.getSelector()), List.of()),
+                new SearchQuery(selector(request.getSelector()), List.of()),
                 request.hasExpectedCount() && !request.getDryRun()
                         ? OptionalLong.of(request.getExpectedCount())
                         : OptionalLong.empty(),
@@ -139,11 +139,11 @@ final class GroupCalls {
         if (request.getDryRun()) {
             return reply.setGroups(selected.keys().size()).build();
         }
-        Outcome.Accepted deleted = deadline.await(deletions.deleteGroups(Operators.client(), view(deadline), deletion));
+        Outcome.Accepted deleted = deadline.await(deletions.deleteGroups(OperatorIdentity.client(), view(deadline), deletion));
         // The deletion has succeeded even if its id cannot be read.
-        Groups after = reader.linearizable()
-                .exceptionally(failure -> Groups.EMPTY)
-                .completeOnTimeout(Groups.EMPTY, 2, TimeUnit.SECONDS)
+        StateView after = reader.linearizable()
+                .exceptionally(failure -> StateView.EMPTY)
+                .completeOnTimeout(StateView.EMPTY, 2, TimeUnit.SECONDS)
                 .join();
         DeletionService.deletionOf(selected.keys(), after, selected.sequence()).ifPresent(reply::setDeletion);
         return reply.setGroups(deleted.deletedGroups())
@@ -154,9 +154,9 @@ final class GroupCalls {
     /** It has no view, which would keep the deleted groups on a full heap. */
     private record Selected(List<GroupingKey> keys, long sequence) {}
 
-    private Selected select(Groups view, GroupDeletion deletion, boolean isListed, DeleteGroupsReply.Builder reply) {
+    private Selected select(StateView view, GroupDeletion deletion, boolean isListed, DeleteGroupsReply.Builder reply) {
         List<Group> matching =
-                deletions.previewGroups(Operators.client(), view, deletion).groups();
+                deletions.previewGroups(OperatorIdentity.client(), view, deletion).groups();
         matching.stream().limit(isListed ? NAMED_MAX : 0).forEach(group -> reply.addMatching(summary(group)));
         reply.setDisplaced(DeletionService.displacedBy(matching, view));
         return new Selected(
@@ -164,7 +164,7 @@ final class GroupCalls {
     }
 
     WipeReply wipe(WipeRequest request, CallDeadline deadline) throws Exception {
-        Groups view = view(deadline);
+        StateView view = view(deadline);
         WipeReply.Builder reply =
                 WipeReply.newBuilder().setGroups(view.byKey().size()).setSeries(view.pushedSeriesCount());
         if (request.getDryRun()) {
@@ -179,13 +179,13 @@ final class GroupCalls {
                     "use --cluster-id=ID; 'quorumgate status' shows the id",
                     false);
         }
-        Outcome.Accepted deleted = deadline.await(deletions.wipe(Operators.client()));
+        Outcome.Accepted deleted = deadline.await(deletions.wipe(OperatorIdentity.client()));
         return reply.setGroups(deleted.deletedGroups())
                 .setNotRestorable(Hint.NotRestorable.in(deleted))
                 .build();
     }
 
-    private Groups view(CallDeadline deadline) throws Exception {
+    private StateView view(CallDeadline deadline) throws Exception {
         return deadline.await(reader.linearizable());
     }
 
@@ -193,7 +193,7 @@ final class GroupCalls {
         return SelectorParser.selector(text.isEmpty() ? List.of() : List.of(text));
     }
 
-    private static GroupSummary details(Groups view, Group group) {
+    private static GroupSummary details(StateView view, Group group) {
         GroupRules rules = GroupRules.of(view, group);
         return summary(group).toBuilder()
                 .addAllRules(rules.applied().stream().map(Object::toString).toList())
@@ -201,9 +201,9 @@ final class GroupCalls {
                         .map(time -> TimeUnit.SECONDS.toNanos(time.getEpochSecond()))
                         .orElse(0L))
                 .setAggregated(rules.isSum())
-                .setFailing(new JobJudge(view, Permissions.ALL, Instant.now())
+                .setFailing(new JobEvaluator(view, Permissions.ALL, Instant.now())
                         .faultOf(group)
-                        .map(Fault::reason)
+                        .map(FailureCause::reason)
                         .orElse(""))
                 .build();
     }
@@ -228,7 +228,7 @@ final class GroupCalls {
 
     private static ByteString text(Group group) throws IOException {
         ByteString.Output text = ByteString.newOutput();
-        GroupText.write(group, new FilterOutputStream(text) {
+        GroupTextWriter.write(group, new FilterOutputStream(text) {
             @Override
             public void write(byte[] bytes, int from, int length) {
                 if (text.size() + length > TEXT_BYTES_MAX) {

@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -19,12 +19,12 @@ final class GroupKeys {
     static GroupingKey of(List<dev.quorumgate.proto.admin.Label> labels, NameRules names) {
         if (labels.size() > GroupingKey.LABELS_MAX) {
             throw new RequestException(
-                    Reason.MALFORMED,
+                    RefusalReason.MALFORMED,
                     labels.size() + " grouping labels; at most " + GroupingKey.LABELS_MAX + " are allowed");
         }
         for (dev.quorumgate.proto.admin.Label label : labels) {
             if (!names.allowsLabel(label.getName()) || label.getName().startsWith(RESERVED_PREFIX)) {
-                throw new RequestException(Reason.MALFORMED, "improper label name \"" + label.getName() + "\"");
+                throw new RequestException(RefusalReason.MALFORMED, "improper label name \"" + label.getName() + "\"");
             }
         }
         try {
@@ -32,7 +32,7 @@ final class GroupKeys {
                     .map(each -> new Label(each.getName(), each.getValue()))
                     .toList());
         } catch (IllegalArgumentException e) {
-            throw new RequestException(Reason.MALFORMED, String.valueOf(e.getMessage()));
+            throw new RequestException(RefusalReason.MALFORMED, String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.gateway.rules.Logins;
+import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.gateway.telemetry.BackupStatus;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -21,7 +21,7 @@ public record HostDiagnostics(
         Path storage,
         String storageKind,
         List<Certificate> certificates,
-        Logins logins,
+        AuthenticationConfig logins,
         List<String> flagWarnings,
         String heapHolders,
         Optional<BackupStatus> backups) {

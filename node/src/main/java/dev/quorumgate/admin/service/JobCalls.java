@@ -2,16 +2,16 @@ package dev.quorumgate.admin.service;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.Retirement;
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
@@ -27,7 +27,7 @@ import dev.quorumgate.proto.admin.RetireJobReply;
 import dev.quorumgate.proto.admin.RetireJobRequest;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,10 +47,10 @@ final class JobCalls {
     private static final int JSON_BYTES_MAX = 8 << 20;
 
     private final ClusterAdmin admin;
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final DeletionService deletions;
 
-    JobCalls(ClusterAdmin admin, GroupsReader reader, DeletionService deletions) {
+    JobCalls(ClusterAdmin admin, StateReader reader, DeletionService deletions) {
         this.admin = admin;
         this.reader = reader;
         this.deletions = deletions;
@@ -59,8 +59,8 @@ final class JobCalls {
     ListJobsReply list(ListJobsRequest request, CallDeadline deadline) throws Exception {
         JobQuery query = query(request);
         ClusterView members = deadline.await(admin.survey());
-        Groups view = deadline.await(reader.linearizable());
-        JobJudge judge = new JobJudge(view, Permissions.ALL, Instant.now());
+        StateView view = deadline.await(reader.linearizable());
+        JobEvaluator judge = new JobEvaluator(view, Permissions.ALL, Instant.now());
         JobList jobs = query.jobs(judge);
         ListJobsReply.Builder reply = ListJobsReply.newBuilder()
                 .setTotal(jobs.size())
@@ -100,7 +100,7 @@ final class JobCalls {
         RetireJobReply.Builder reply = RetireJobReply.newBuilder();
         if (request.getDryRun()) {
             Retirement.Preview preview =
-                    deletions.previewRetirement(Operators.client(), deadline.await(reader.linearizable()), retirement);
+                    deletions.previewRetirement(OperatorIdentity.client(), deadline.await(reader.linearizable()), retirement);
             preview.keys().stream()
                     .limit(NAMED_MAX)
                     .forEach(key -> reply.addMatchingBuilder().addAllLabels(GroupKeys.messages(key)));
@@ -109,7 +109,7 @@ final class JobCalls {
                     .build();
         }
         Retirement.Done done = deadline.await(deletions.retire(
-                Operators.client(), deadline.await(reader.linearizable()), retirement, reader::linearizable));
+                OperatorIdentity.client(), deadline.await(reader.linearizable()), retirement, reader::linearizable));
         return reply.setGroups(done.groups())
                 .setNotRestorable(done.notRestorable())
                 .setDeletion(done.deletion().orElse(0))
@@ -148,7 +148,7 @@ final class JobCalls {
                 .ifPresent(fault -> summary.setFailureReason(fault.reason())
                         .setFailureCause(fault.cause().word())
                         .addAllFailureLabels(GroupKeys.messages(fault.key())));
-        job.lastOutput().map(Fault::output).ifPresent(summary::setLastOutput);
+        job.lastOutput().map(FailureCause::output).ifPresent(summary::setLastOutput);
         job.expectation()
                 .ifPresent(expectation -> summary.setIntervalSeconds(
                                 expectation.schedule().interval().toSeconds())

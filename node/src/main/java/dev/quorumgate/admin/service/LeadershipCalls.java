@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Forwarding;
-import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.admin.service.base.CallForwarder;
+import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 /** Transfers leadership. Runs on the leader. */
 final class LeadershipCalls {
     private final ClusterAdmin admin;
-    private final Forwarding forwarding;
+    private final CallForwarder forwarding;
 
-    LeadershipCalls(ClusterAdmin admin, Forwarding forwarding) {
+    LeadershipCalls(ClusterAdmin admin, CallForwarder forwarding) {
         this.admin = admin;
         this.forwarding = forwarding;
     }
@@ -30,7 +30,7 @@ final class LeadershipCalls {
         if (request.getTo().equals(admin.self().name())) {
             leader = admin.self();
         } else {
-            ClusterView view = Round.ask(admin, deadline);
+            ClusterView view = MemberPoll.ask(admin, deadline);
             requireOthers(view);
             if (request.getStepDown()) {
                 leader = deadline.await(admin.stepDown(deadline.left()));

@@ -2,14 +2,14 @@ package dev.quorumgate.admin.service;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Operators;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.push.Push;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.metrics.format.NameRules;
@@ -19,7 +19,7 @@ import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
-import dev.quorumgate.state.command.SavedGroup;
+import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.storage.codec.SavedGroupCodec;
 import java.util.Optional;
 
@@ -35,7 +35,7 @@ final class PushCalls {
 
     PushReply push(PushRequest request, CallDeadline deadline) throws Exception {
         Client client = Client.operator(
-                new Actor(Operators.current().user(), "quorumgate push"),
+                new Actor(OperatorIdentity.current().user(), "quorumgate push"),
                 RequestLine.ofGrpc(AdminServiceGrpc.getPushMethod().getFullMethodName()),
                 Client.hashOfKey(request.getIdempotencyKey()));
         Push push = new Push(
@@ -55,13 +55,13 @@ final class PushCalls {
                 request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body)));
     }
 
-    private static Optional<SavedGroup> savedGroup(PushRequest request) {
+    private static Optional<GroupBackupState> savedGroup(PushRequest request) {
         try {
             return request.hasSavedGroup()
                     ? Optional.of(SavedGroupCodec.decode(request.getSavedGroup()))
                     : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
-            throw new RequestException(Reason.MALFORMED, "saved_group cannot be read: " + e.getMessage());
+            throw new RequestException(RefusalReason.MALFORMED, "saved_group cannot be read: " + e.getMessage());
         }
     }
 

@@ -1,14 +1,14 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Forwarding;
-import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.admin.service.base.CallForwarder;
+import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.SilentMemberException;
-import dev.quorumgate.common.grpc.SingleHop;
-import dev.quorumgate.gateway.telemetry.RefusalTally;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
+import dev.quorumgate.common.grpc.ForwardingHeader;
+import dev.quorumgate.gateway.telemetry.RefusalCounts;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.TopReply;
 import dev.quorumgate.proto.admin.TopRequest;
@@ -20,10 +20,10 @@ import java.util.Map;
 /** The jobs with the most refused pushes. Each member counts the pushes that it received. */
 final class RefusedJobs {
     private final ClusterAdmin admin;
-    private final Forwarding forwarding;
-    private final RefusalTally refusals;
+    private final CallForwarder forwarding;
+    private final RefusalCounts refusals;
 
-    RefusedJobs(ClusterAdmin admin, Forwarding forwarding, RefusalTally refusals) {
+    RefusedJobs(ClusterAdmin admin, CallForwarder forwarding, RefusalCounts refusals) {
         this.admin = admin;
         this.forwarding = forwarding;
         this.refusals = refusals;
@@ -31,13 +31,13 @@ final class RefusedJobs {
 
     /** Adds them, and the members that did not answer. */
     void addTo(TopReply.Builder reply, int limit, CallDeadline deadline) {
-        if (SingleHop.isForwarded() || admin.configuration().all().size() <= 1) {
+        if (ForwardingHeader.isForwarded() || admin.configuration().all().size() <= 1) {
             refusals.top(limit).forEach(entry -> reply.addJobsByRefusals(message(entry)));
             return;
         }
         Map<String, TopReply.RefusedJob> byJob = new HashMap<>();
         refusals.top(TopCalls.LIMIT_MAX).forEach(entry -> count(message(entry), byJob));
-        ClusterView view = Round.ask(admin, deadline);
+        ClusterView view = MemberPoll.ask(admin, deadline);
         for (Member member : view.configuration().all()) {
             if (member.id().equals(admin.self().id())) {
                 continue;
@@ -63,7 +63,7 @@ final class RefusedJobs {
                     .getJobsByRefusalsList()
                     .forEach(job -> count(job, byJob));
             return true;
-        } catch (SilentMemberException | StatusRuntimeException e) {
+        } catch (MemberUnreachableException | StatusRuntimeException e) {
             return false;
         }
     }
@@ -78,7 +78,7 @@ final class RefusedJobs {
                                 .build());
     }
 
-    private static TopReply.RefusedJob message(RefusalTally.Entry entry) {
+    private static TopReply.RefusedJob message(RefusalCounts.Entry entry) {
         return TopReply.RefusedJob.newBuilder()
                 .setJob(entry.job())
                 .setRefused(entry.refused())

@@ -2,19 +2,19 @@ package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.CommandAppender;
-import dev.quorumgate.gateway.rules.IdleSettings;
+import dev.quorumgate.gateway.rules.IneffectiveSettings;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
-import dev.quorumgate.gateway.rules.LostSettings;
+import dev.quorumgate.gateway.rules.UnmonitoredJobs;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
-import dev.quorumgate.gateway.rules.SharedSchedules;
-import dev.quorumgate.gateway.rules.UserReview;
+import dev.quorumgate.gateway.rules.SharedScheduleCheck;
+import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
@@ -25,7 +25,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.ActiveRules;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.grpc.Status;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -42,11 +42,11 @@ final class RulesCalls {
     private static final DateTimeFormatter LOCAL_TIME =
             DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH);
 
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final CommandAppender appender;
     private final DiagnoseCalls diagnosis;
 
-    RulesCalls(GroupsReader reader, CommandAppender appender, DiagnoseCalls diagnosis) {
+    RulesCalls(StateReader reader, CommandAppender appender, DiagnoseCalls diagnosis) {
         this.reader = reader;
         this.appender = appender;
         this.diagnosis = diagnosis;
@@ -69,16 +69,16 @@ final class RulesCalls {
             return reply.addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
                     .build();
         }
-        Groups view = deadline.await(reader.linearizable());
+        StateView view = deadline.await(reader.linearizable());
         Command.SetRules change = new Command.SetRules(rules, ifVersion);
         if (change.isOutdatedBy(view.rules().document(), view.rules().version())) {
             throw outdated(change);
         }
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
         review(view.rules().document(), rules, deadline, reply);
-        reply.addAllWarnings(IdleSettings.of(rules, view))
-                .addAllWarnings(LostSettings.of(rules, view))
-                .addAllWarnings(SharedSchedules.of(rules, view));
+        reply.addAllWarnings(IneffectiveSettings.of(rules, view))
+                .addAllWarnings(UnmonitoredJobs.of(rules, view))
+                .addAllWarnings(SharedScheduleCheck.of(rules, view));
         boolean isRefused = request.getRefuseLockout() && reply.getNeedsConfirmation();
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
@@ -89,7 +89,7 @@ final class RulesCalls {
                         .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
                         .asRuntimeException();
             }
-            if (deadline.await(appender.append(Operators.client(), change)) instanceof Outcome.Outdated) {
+            if (deadline.await(appender.append(OperatorIdentity.client(), change)) instanceof Outcome.Outdated) {
                 throw outdated(change);
             }
         }
@@ -106,10 +106,10 @@ final class RulesCalls {
     }
 
     private void review(Rules before, Rules next, CallDeadline deadline, ApplyRulesReply.Builder reply) {
-        UserReview users = UserReview.of(next);
+        AccessUserCheck users = AccessUserCheck.of(next);
         MemberLogins logins = users.named().isEmpty() ? MemberLogins.NOT_ASKED : diagnosis.logins(deadline);
         reply.addAllWarnings(RuleWarnings.of(before, next, logins.known()))
-                .setNeedsConfirmation(users.locksOutAfter(UserReview.of(before), logins.known()));
+                .setNeedsConfirmation(users.locksOutAfter(AccessUserCheck.of(before), logins.known()));
         logins.unknown()
                 .forEach(
                         member -> reply.addWarnings(

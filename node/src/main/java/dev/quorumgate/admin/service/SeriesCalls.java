@@ -1,27 +1,27 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.query.SeriesQuery;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.DeleteSeriesReply;
 import dev.quorumgate.proto.admin.DeleteSeriesRequest;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.OptionalLong;
 
 /** Deletes series of one group. */
 final class SeriesCalls {
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final DeletionService deletions;
     private final NameRules names;
 
-    SeriesCalls(GroupsReader reader, DeletionService deletions, NameRules names) {
+    SeriesCalls(StateReader reader, DeletionService deletions, NameRules names) {
         this.reader = reader;
         this.deletions = deletions;
         this.names = names;
@@ -30,15 +30,15 @@ final class SeriesCalls {
     DeleteSeriesReply delete(DeleteSeriesRequest request, CallDeadline deadline) throws Exception {
         GroupingKey key = GroupKeys.of(request.getLabelsList(), names);
         SeriesQuery query = SeriesQuery.of(key, request.getSelector(), request.getExact());
-        Groups view = deadline.await(reader.linearizable());
+        StateView view = deadline.await(reader.linearizable());
         OptionalLong expected =
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
         try {
             return request.getDryRun()
-                    ? matching(deletions.previewSeries(Operators.client(), view, query, expected))
-                    : deleted(deadline.await(deletions.deleteSeries(Operators.client(), view, query, expected)));
+                    ? matching(deletions.previewSeries(OperatorIdentity.client(), view, query, expected))
+                    : deleted(deadline.await(deletions.deleteSeries(OperatorIdentity.client(), view, query, expected)));
         } catch (RequestException e) {
-            throw e.reason() == Reason.NOT_FOUND ? GroupCalls.noGroup(view, key) : e; // adds advice on the options
+            throw e.reason() == RefusalReason.NOT_FOUND ? GroupCalls.noGroup(view, key) : e; // adds advice on the options
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Quorums;
-import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.admin.service.base.QuorumMessages;
+import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;
@@ -28,8 +28,8 @@ final class StatusCalls {
     }
 
     StatusReply status(CallDeadline deadline) {
-        CompletableFuture<Member> confirmed = admin.confirmedLeader(deadline.upTo(Round.TIME));
-        ClusterView view = Round.ask(admin, deadline);
+        CompletableFuture<Member> confirmed = admin.confirmedLeader(deadline.upTo(MemberPoll.TIME));
+        ClusterView view = MemberPoll.ask(admin, deadline);
         Optional<Member> leader =
                 confirmed.handle((found, failure) -> Optional.ofNullable(found)).join();
         StatusReply.Builder reply = StatusReply.newBuilder()
@@ -37,7 +37,7 @@ final class StatusCalls {
                 .setAnsweredBy(admin.self().name())
                 .setLeader(leader.map(Member::name).orElse(""))
                 .setTerm(view.term())
-                .setQuorum(Quorums.message(view.safetyInService()));
+                .setQuorum(QuorumMessages.message(view.safetyInService()));
         view.pushesRefusedBecause(leader.isPresent()).ifPresent(reply::setPushesRefusedBecause);
         return reply.addAllMembers(view.rows(admin.report())).build();
     }
@@ -56,7 +56,7 @@ final class StatusCalls {
     }
 
     ListAlarmsReply alarms(CallDeadline deadline) {
-        ClusterView view = Round.ask(admin, deadline);
+        ClusterView view = MemberPoll.ask(admin, deadline);
         ListAlarmsReply.Builder reply = ListAlarmsReply.newBuilder();
         view.reports()
                 .values()
@@ -103,9 +103,9 @@ final class StatusCalls {
     }
 
     private Optional<String> missingVote(Member member) {
-        Configuration members = admin.configuration();
+        ClusterConfiguration members = admin.configuration();
         return !members.isVoter(member.id())
-                        && Configuration.lacksVotes(
+                        && ClusterConfiguration.lacksVotes(
                                 members.voters().size(), members.all().size())
                 ? Optional.of("is a non-voter, so the cluster tolerates no failure; run: quorumgate member promote "
                         + member.name())

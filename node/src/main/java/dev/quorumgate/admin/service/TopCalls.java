@@ -1,15 +1,15 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.query.GroupSize;
 import dev.quorumgate.proto.admin.TopReply;
 import dev.quorumgate.proto.admin.TopRequest;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.Comparator;
 
 /** Lists the largest groups and jobs, from this node's data and without a confirmation by a majority. */
@@ -18,10 +18,10 @@ final class TopCalls {
     static final int LIMIT_MAX = 1000;
 
     private final ClusterAdmin admin;
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final RefusedJobs refusals;
 
-    TopCalls(ClusterAdmin admin, GroupsReader reader, RefusedJobs refusals) {
+    TopCalls(ClusterAdmin admin, StateReader reader, RefusedJobs refusals) {
         this.admin = admin;
         this.reader = reader;
         this.refusals = refusals;
@@ -30,15 +30,15 @@ final class TopCalls {
     private record Sized(Group group, GroupSize size) {}
 
     TopReply top(TopRequest request, CallDeadline deadline) throws ReadUnavailableException {
-        Groups view = reader.latest();
+        StateView view = reader.latest();
         if (!view.isLoaded()) {
             throw new ReadUnavailableException("this node has not loaded its groups yet");
         }
         int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-        FirstFew<Sized> largestGroups = new FirstFew<>(
+        TopK<Sized> largestGroups = new TopK<>(
                 Comparator.comparingLong((Sized each) -> -each.size.series()).thenComparing(each -> each.group.key()),
                 limit);
-        FirstFew<TopReply.Job> largestJobs = new FirstFew<>(
+        TopK<TopReply.Job> largestJobs = new TopK<>(
                 Comparator.comparingLong((TopReply.Job job) -> -job.getSeries()).thenComparing(TopReply.Job::getJob),
                 limit);
         TopReply.Job.Builder job = TopReply.Job.newBuilder();

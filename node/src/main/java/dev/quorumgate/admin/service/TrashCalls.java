@@ -1,12 +1,12 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Errors;
-import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.TrashRestore;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.proto.admin.ListDeletionsReply;
 import dev.quorumgate.proto.admin.RestoreGroupsReply;
@@ -19,10 +19,10 @@ import java.util.OptionalLong;
 /** Lists and restores deleted groups and series. */
 final class TrashCalls {
 
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final DeletionService deletions;
 
-    TrashCalls(GroupsReader reader, DeletionService deletions) {
+    TrashCalls(StateReader reader, DeletionService deletions) {
         this.reader = reader;
         this.deletions = deletions;
     }
@@ -55,11 +55,11 @@ final class TrashCalls {
     RestoreGroupsReply restore(RestoreGroupsRequest request, CallDeadline deadline) throws Exception {
         TrashQuery query = query(request.getFilter());
         if (query.selectsAll() && !request.getAll()) {
-            throw Errors.invalid(
+            throw GrpcErrors.invalid(
                     "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
         }
         TrashRestore restore =
-                deadline.await(deletions.restore(Operators.client(), deadline.await(reader.linearizable()), query));
+                deadline.await(deletions.restore(OperatorIdentity.client(), deadline.await(reader.linearizable()), query));
         Outcome.Restored result = restore.groups();
         return RestoreGroupsReply.newBuilder()
                 .setRestored(result.groups())
@@ -76,7 +76,7 @@ final class TrashCalls {
 
     private static TrashQuery query(TrashFilter filter) throws InvalidParameterException {
         return new TrashQuery(
-                Search.of(filter.getSearch()),
+                SearchQuery.of(filter.getSearch()),
                 filter.hasDeletion() ? OptionalLong.of(filter.getDeletion()) : OptionalLong.empty(),
                 filter.hasMaxAgeSeconds() ? OptionalLong.of(filter.getMaxAgeSeconds()) : OptionalLong.empty());
     }

@@ -1,12 +1,12 @@
 package dev.quorumgate.app.bootstrap;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
-import dev.quorumgate.cluster.peer.ClusterSearch;
-import dev.quorumgate.cluster.peer.FirstStart;
+import dev.quorumgate.cluster.peer.ClusterDiscovery;
+import dev.quorumgate.cluster.peer.InitialBootstrap;
 import dev.quorumgate.cluster.peer.JoinLoop;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
@@ -16,8 +16,8 @@ import dev.quorumgate.cluster.raft.logfile.RaftFolder;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.config.MemberListParser;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.config.ShownFlags;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.config.FlagDisplayValues;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.folder.NodeId;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import java.io.IOException;
@@ -66,12 +66,12 @@ public final class ClusterBootstrap {
     }
 
     /** The first members of the cluster; empty for a node that joined, or whose flags do not name them. */
-    public Optional<Members> founders() {
+    public Optional<InitialMembers> founders() {
         return isFounder() && flags.join().isEmpty() ? Optional.of(flags.initialMembers()) : Optional.empty();
     }
 
     public RaftSettings.JoinState joinState() {
-        DataFolder.Identity identity = own.get();
+        DataDirectory.Identity identity = own.get();
         if (!identity.isJoining()) {
             return RaftSettings.JoinState.MEMBER;
         }
@@ -80,7 +80,7 @@ public final class ClusterBootstrap {
 
     /** Whether this node created its cluster alone. A restored node does not count: it has data, and continues without the old members. */
     public boolean beganEmpty() {
-        return own.get().origin() == DataFolder.Identity.Origin.FOUNDED
+        return own.get().origin() == DataDirectory.Identity.Origin.FOUNDED
                 && own.get().beganAlone();
     }
 
@@ -88,7 +88,7 @@ public final class ClusterBootstrap {
      * If the data folder may replace a lost one, and other members may know this node, waits for their requests before the node
      * starts its own cluster. Pushes are held meanwhile.
      */
-    public void awaitForeignMembership(ForeignMembership foreignMembership, ShownFlags shown, Consumer<String> progress)
+    public void awaitForeignMembership(ForeignMembership foreignMembership, FlagDisplayValues shown, Consumer<String> progress)
             throws IOException, InterruptedException {
         boolean isKnownToOthers =
                 !shown.all().getOrDefault("cluster.advertise-address", "").isEmpty()
@@ -104,23 +104,23 @@ public final class ClusterBootstrap {
     /**
      * Lets a node without a cluster ask the other members whether it has to join them, or to restore its backup.
      *
-     * @throws StartOverException in both cases
+     * @throws RestartBootstrapException in both cases
      */
     public void searchCluster(boolean hasBackup, Consumer<String> progress)
-            throws StartOverException, InterruptedException {
+            throws RestartBootstrapException, InterruptedException {
         if (own.get().founded() || founders().isEmpty() || !(flags.autoJoins() || hasBackup)) {
             return;
         }
         boolean isEmpty = !own.get().hasCluster();
         boolean mustRestore = handshake.mustRestore();
         boolean exists =
-                new ClusterSearch(flags.initialMembers(), handshake, client).findsCluster(!mustRestore, progress);
+                new ClusterDiscovery(flags.initialMembers(), handshake, client).findsCluster(!mustRestore, progress);
         if (exists && isEmpty && flags.autoJoins()) {
-            throw new StartOverException(
+            throw new RestartBootstrapException(
                     flags.initialMembers().except(flags.self().name()));
         }
         if (!exists && mustRestore) {
-            throw new StartOverException(List.of());
+            throw new RestartBootstrapException(List.of());
         }
     }
 
@@ -162,15 +162,15 @@ public final class ClusterBootstrap {
                 joining.refuseIfForeign();
             }
         }
-        Configuration members =
-                StoredConfiguration.read(own.folder(), own.clusterId()).orElse(Configuration.NONE);
-        Optional<Members> founders = founders().or(() -> foundersIn(members));
+        ClusterConfiguration members =
+                StoredConfiguration.read(own.folder(), own.clusterId()).orElse(ClusterConfiguration.NONE);
+        Optional<InitialMembers> founders = founders().or(() -> foundersIn(members));
         if (founders.isEmpty()) {
             startRaft(start);
-            FormatWait.await(node, client, false);
+            LogFormatBarrier.await(node, client, false);
             return;
         }
-        FirstStart firstStart = new FirstStart(founders.get(), handshake, client);
+        InitialBootstrap firstStart = new InitialBootstrap(founders.get(), handshake, client);
         boolean isReturning = own.get().founded();
         if (isReturning) {
             firstStart.requireKnown(name -> isFounder(name, members));
@@ -179,11 +179,11 @@ public final class ClusterBootstrap {
         }
         startRaft(start);
         keepGreeting(firstStart, node);
-        FormatWait.await(node, client, !isReturning);
+        LogFormatBarrier.await(node, client, !isReturning);
     }
 
     /** Reads the founders from the log, because with {@code --cluster.join} the flags do not name them. */
-    private Optional<Members> foundersIn(Configuration members) {
+    private Optional<InitialMembers> foundersIn(ClusterConfiguration members) {
         if (!isFounder() || !own.get().founded()) {
             return Optional.empty();
         }
@@ -196,14 +196,14 @@ public final class ClusterBootstrap {
 
     /** Whether the cluster began with this member, by its Raft id. */
     private boolean isFounder() {
-        DataFolder.Identity identity = own.get();
-        return identity.origin() != DataFolder.Identity.Origin.JOINED
+        DataDirectory.Identity identity = own.get();
+        return identity.origin() != DataDirectory.Identity.Origin.JOINED
                 && identity.id().suffix().isEmpty();
     }
 
     private boolean beganAlone() {
-        DataFolder.Identity identity = own.get();
-        return identity.origin() != DataFolder.Identity.Origin.JOINED
+        DataDirectory.Identity identity = own.get();
+        return identity.origin() != DataDirectory.Identity.Origin.JOINED
                 && identity.initialMembers().isEmpty();
     }
 
@@ -216,12 +216,12 @@ public final class ClusterBootstrap {
     private void startRaft(Start start) throws IOException {
         if (!own.get().isUsed()) {
             RaftFolder.of(own.folder(), own.clusterId()).prepare();
-            own.become(DataFolder.Identity::used);
+            own.become(DataDirectory.Identity::used);
         }
         start.start(UUID.fromString(own.clusterId()));
     }
 
-    private static void keepGreeting(FirstStart firstStart, RaftNode node) {
+    private static void keepGreeting(InitialBootstrap firstStart, RaftNode node) {
         Thread greeting = new Thread(
                 () -> {
                     try {
@@ -235,7 +235,7 @@ public final class ClusterBootstrap {
         greeting.start();
     }
 
-    private static boolean isFounder(String name, Configuration members) {
+    private static boolean isFounder(String name, ClusterConfiguration members) {
         return members.index() < 0
                 || members.all().stream().anyMatch(member -> member.id().equals(NodeId.of(name)));
     }

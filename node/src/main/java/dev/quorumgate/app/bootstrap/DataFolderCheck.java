@@ -1,15 +1,15 @@
 package dev.quorumgate.app.bootstrap;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Rejoining;
+import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.cluster.raft.logfile.RaftFolder;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.storage.folder.DataFolder;
-import dev.quorumgate.storage.folder.FoundingId;
+import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.folder.BootstrapIds;
 import dev.quorumgate.storage.folder.NodeId;
-import dev.quorumgate.storage.folder.StartLine;
+import dev.quorumgate.storage.folder.ServeCommandLine;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -29,10 +29,10 @@ public final class DataFolderCheck {
      * Returns the identity of the folder, and writes it if it is new.
      *
      * @throws IOException if it belongs to another node; the message names it
-     * @throws RemovedException if its node was removed
+     * @throws MemberRemovedException if its node was removed
      */
-    public static DataFolder.Identity of(DataFolder folder, NodeConfig.Cluster flags) throws IOException {
-        DataFolder.Identity identity = dryRun(folder, flags);
+    public static DataDirectory.Identity of(DataDirectory folder, NodeConfig.Cluster flags) throws IOException {
+        DataDirectory.Identity identity = dryRun(folder, flags);
         if (!folder.identity().equals(Optional.of(identity))) {
             folder.mark(identity);
         }
@@ -40,14 +40,14 @@ public final class DataFolderCheck {
     }
 
     /** Like {@link #of}, but writes nothing. */
-    public static DataFolder.Identity dryRun(DataFolder folder, NodeConfig.Cluster flags) throws IOException {
-        Optional<DataFolder.Identity> known = folder.identity();
-        if (known.isPresent() && known.get().state() == DataFolder.Identity.State.REMOVED) {
-            throw new RemovedException(known.get().removedBecause().orElse("this node was removed from its cluster"));
+    public static DataDirectory.Identity dryRun(DataDirectory folder, NodeConfig.Cluster flags) throws IOException {
+        Optional<DataDirectory.Identity> known = folder.identity();
+        if (known.isPresent() && known.get().state() == DataDirectory.Identity.State.REMOVED) {
+            throw new MemberRemovedException(known.get().removedBecause().orElse("this node was removed from its cluster"));
         }
         if (known.isEmpty() || isUnused(known.get(), flags)) {
             // the folder keeps its incarnation, because other members may know it from an abandoned first start
-            String incarnation = known.map(DataFolder.Identity::incarnation)
+            String incarnation = known.map(DataDirectory.Identity::incarnation)
                     .orElseGet(() -> UUID.randomUUID().toString());
             return fresh(flags, incarnation);
         }
@@ -57,31 +57,31 @@ public final class DataFolderCheck {
     }
 
     /** Whether the folder was marked by an abandoned first start with other flags; a restored folder has data. */
-    private static boolean isUnused(DataFolder.Identity known, NodeConfig.Cluster flags) {
-        if (known.origin() == DataFolder.Identity.Origin.JOINED) {
+    private static boolean isUnused(DataDirectory.Identity known, NodeConfig.Cluster flags) {
+        if (known.origin() == DataDirectory.Identity.Origin.JOINED) {
             return known.clusterId().isEmpty()
                     && (flags.join().isEmpty()
                             || !known.node().equals(flags.self().name()));
         }
         return !known.founded()
-                && known.origin() == DataFolder.Identity.Origin.FOUNDED
+                && known.origin() == DataDirectory.Identity.Origin.FOUNDED
                 && (!known.node().equals(flags.self().name())
                         || !known.initialMembers().equals(listed(flags)));
     }
 
-    private static DataFolder.Identity fresh(NodeConfig.Cluster flags, String incarnation) {
+    private static DataDirectory.Identity fresh(NodeConfig.Cluster flags, String incarnation) {
         if (!flags.join().isEmpty()) {
             String name = flags.self().name();
-            return DataFolder.Identity.joining(name, incarnation, freshId(flags), announced(flags));
+            return DataDirectory.Identity.joining(name, incarnation, freshId(flags), announced(flags));
         }
         // The id from the member list is only for greetings; the members derive the id of their cluster when they meet.
-        String clusterId = flags.isAlone() ? UUID.randomUUID().toString() : FoundingId.ofList(listed(flags));
-        DataFolder.Identity fresh =
-                DataFolder.Identity.fresh(flags.self().name(), clusterId, incarnation, listed(flags));
+        String clusterId = flags.isAlone() ? UUID.randomUUID().toString() : BootstrapIds.ofList(listed(flags));
+        DataDirectory.Identity fresh =
+                DataDirectory.Identity.fresh(flags.self().name(), clusterId, incarnation, listed(flags));
         return flags.isAlone() ? fresh.founding() : fresh;
     }
 
-    private static void check(DataFolder folder, DataFolder.Identity known, NodeConfig.Cluster flags)
+    private static void check(DataDirectory folder, DataDirectory.Identity known, NodeConfig.Cluster flags)
             throws IOException {
         String owner = "data directory '" + folder.path() + "' belongs to node '" + known.node() + "' ";
         boolean isFounder = known.id().suffix().isEmpty();
@@ -125,7 +125,7 @@ public final class DataFolderCheck {
     }
 
     /** The folder of a member may have the last copy of a push, so the error must not suggest emptying it. */
-    private static String adviceToEmpty(DataFolder folder, DataFolder.Identity known) throws IOException {
+    private static String adviceToEmpty(DataDirectory folder, DataDirectory.Identity known) throws IOException {
         boolean isSingleNode = known.beganAlone()
                 && StoredConfiguration.read(folder.path(), known.clusterId())
                         .map(members -> members.all().size() == 1)
@@ -133,20 +133,20 @@ public final class DataFolderCheck {
         return isSingleNode ? ", or empty the directory if you do not need its data" : "";
     }
 
-    private static String lastStart(DataFolder folder) throws IOException {
-        StartLine last = folder.lastStart();
+    private static String lastStart(DataDirectory folder) throws IOException {
+        ServeCommandLine last = folder.lastStart();
         return last.flags().isEmpty() ? "" : ". It was last started by: " + last;
     }
 
     /** Ratis would create the missing files again, and the node would vote twice or start without its data. */
-    private static void requireVoteAndLog(DataFolder folder, DataFolder.Identity known) throws IOException {
+    private static void requireVoteAndLog(DataDirectory folder, DataDirectory.Identity known) throws IOException {
         RaftFolder raft = RaftFolder.of(folder.path(), known.clusterId());
         if (!known.isUsed() && !(known.founded() && raft.showsUse())) {
             return;
         }
         Optional<String> missing = raft.missing(known.isUsed());
         if (missing.isPresent()) {
-            String replacing = "replace this member: " + Rejoining.steps(known.node());
+            String replacing = "replace this member: " + RejoinInstructions.steps(known.node());
             throw new IOException("data directory '" + folder.path() + "' of node '" + known.node()
                     + "' has been used before, but lacks " + missing.get()
                     + ". If it was moved away, put it back. If it is lost"
@@ -159,9 +159,9 @@ public final class DataFolderCheck {
     }
 
     /** A member that has moved needs another id, because Raft never forgets the address of an id. */
-    private static DataFolder.Identity moved(DataFolder folder, DataFolder.Identity known, NodeConfig.Cluster flags)
+    private static DataDirectory.Identity moved(DataDirectory folder, DataDirectory.Identity known, NodeConfig.Cluster flags)
             throws IOException {
-        Optional<Configuration> members = StoredConfiguration.read(folder.path(), known.clusterId());
+        Optional<ClusterConfiguration> members = StoredConfiguration.read(folder.path(), known.clusterId());
         Optional<Member> before = members.flatMap(all -> all.all().stream()
                 .filter(member -> member.id().equals(known.id()))
                 .findFirst());

@@ -1,10 +1,10 @@
 package dev.quorumgate.app.bootstrap;
 
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Holds the requests of clients until the {@link Takeover} is complete. A scrape would lack groups, a deletion would come too early, and a POST
+ * Holds the requests of clients until the {@link PushgatewayTakeover} is complete. A scrape would lack groups, a deletion would come too early, and a POST
  * would make its group newer than the one in the file, with only a part of its metrics. Thread-safe.
  */
 public final class TakeoverGate {
@@ -34,10 +34,10 @@ public final class TakeoverGate {
                 whenOpen(() -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);
     }
 
-    public GroupsReader before(GroupsReader reader, Duration timeout) {
-        return new GroupsReader() {
+    public StateReader before(StateReader reader, Duration timeout) {
+        return new StateReader() {
             @Override
-            public CompletableFuture<Groups> linearizable() {
+            public CompletableFuture<StateView> linearizable() {
                 return whenOpen(reader::linearizable, timeout, ReadUnavailableException::new);
             }
 
@@ -47,7 +47,7 @@ public final class TakeoverGate {
             }
 
             @Override
-            public Groups latest() {
+            public StateView latest() {
                 return reader.latest();
             }
         };

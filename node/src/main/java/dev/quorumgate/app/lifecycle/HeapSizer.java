@@ -3,7 +3,7 @@ package dev.quorumgate.app.lifecycle;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import com.sun.management.VMOption;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
@@ -84,8 +84,8 @@ public final class HeapSizer {
     }
 
     /** Starts the thread that checks the heap. It does nothing with another collector, or if the operator has set one of these options. */
-    public static OwnerThread start() {
-        OwnerThread thread = new OwnerThread("heap-sizer");
+    public static SingleThreadExecutor start() {
+        SingleThreadExecutor thread = new SingleThreadExecutor("heap-sizer");
         adjustableJvm().ifPresent(jvm -> {
             HeapSizer sizer = new HeapSizer(heap().getInit());
             Setting.withRoom(keptBytes()).applyTo(jvm);

@@ -1,7 +1,7 @@
 package dev.quorumgate.app.lifecycle;
 
 import dev.quorumgate.admin.service.JavaRuntime;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushService;
@@ -14,7 +14,7 @@ import dev.quorumgate.http.NodeServices;
 import dev.quorumgate.http.server.InProcessServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has the JVM load and compile the code of a push while the node is idle, and not during its first burst. It sends pushes and pings to a
- * second web server, which has no port and a {@link ScratchLog}. So they appear in no data, metric or log of the node.
+ * second web server, which has no port and a {@link InMemoryCommandLog}. So they appear in no data, metric or log of the node.
  */
 public final class WarmUp {
     private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
@@ -88,9 +88,9 @@ public final class WarmUp {
     }
 
     /** Returns what the pushes have stored. */
-    Groups run() throws Exception {
-        ScratchLog log = new ScratchLog();
-        HeapPlan plan = HeapPlan.ofThisProcess();
+    StateView run() throws Exception {
+        InMemoryCommandLog log = new InMemoryCommandLog();
+        HeapBudgets plan = HeapBudgets.ofThisProcess();
         PushSettings settings = node.pushes().settings();
         PushService pushes = new PushService(
                 settings, log, new CommandAppender(log), MemoryBudget.forParsing(plan), Optional.empty());

@@ -10,7 +10,7 @@ final class JsonLine implements LineFormat {
     @Override
     public void add(StringBuilder line, String key, String value) {
         addKey(line, key);
-        Quoting.append(line, value);
+        JsonQuoting.append(line, value);
     }
 
     @Override
@@ -23,7 +23,7 @@ final class JsonLine implements LineFormat {
         if (line.length() > 1) {
             line.append(',');
         }
-        Quoting.append(line, key);
+        JsonQuoting.append(line, key);
         line.append(':');
     }
 

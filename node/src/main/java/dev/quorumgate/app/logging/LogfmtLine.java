@@ -14,7 +14,7 @@ final class LogfmtLine implements LineFormat {
         if (isPlain(value)) {
             line.append(value);
         } else {
-            Quoting.append(line, value);
+            JsonQuoting.append(line, value);
         }
     }
 

@@ -33,7 +33,7 @@ public final class Logging {
 
     /** Flushes and ends the log. A process must call this or one of the next two methods before it exits. */
     public static void end() {
-        console().ifPresent(QueuedConsole::stop);
+        console().ifPresent(AsyncConsoleAppender::stop);
     }
 
     /** Ends the log with an error. Operators and service managers show the last line as the reason for a stop. */
@@ -47,12 +47,12 @@ public final class Logging {
     }
 
     public static long droppedLines() {
-        return console().map(QueuedConsole::droppedLines).orElse(0L);
+        return console().map(AsyncConsoleAppender::droppedLines).orElse(0L);
     }
 
-    private static Optional<QueuedConsole> console() {
+    private static Optional<AsyncConsoleAppender> console() {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        return context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(CONSOLE) instanceof QueuedConsole console
+        return context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(CONSOLE) instanceof AsyncConsoleAppender console
                 ? Optional.of(console)
                 : Optional.empty();
     }
@@ -75,11 +75,11 @@ public final class Logging {
                 : new LineEncoder(new LogfmtLine());
         encoder.setContext(context);
         encoder.start();
-        QueuedConsole appender = new QueuedConsole(context, encoder, System.err::writeBytes);
+        AsyncConsoleAppender appender = new AsyncConsoleAppender(context, encoder, System.err::writeBytes);
         appender.setName(CONSOLE);
         if (log.level() != NodeConfig.Log.Level.DEBUG) {
-            appender.addFilter(new ExplainedWarnings());
-            appender.addFilter(new RepeatedWarnings());
+            appender.addFilter(new RatisNoiseFilter());
+            appender.addFilter(new DuplicateWarningFilter());
         }
         appender.start();
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);

@@ -3,14 +3,14 @@ package dev.quorumgate.app.wiring;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorumgate.admin.service.HostDiagnostics;
 import dev.quorumgate.admin.service.JavaRuntime;
-import dev.quorumgate.cluster.alarms.HeapUse;
+import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.tls.AlternativeNames;
 import dev.quorumgate.common.tls.PemFiles;
-import dev.quorumgate.common.tls.TrustPath;
+import dev.quorumgate.common.tls.CertificateChain;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.rules.Logins;
+import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.http.webconfig.TlsMaterial;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -33,10 +33,10 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     private final NodeConfig config;
     private final WebConfigFile webConfig;
     private final Optional<ScheduledBackups> backups;
-    private final HeapUse heap;
+    private final HeapUsage heap;
 
     public HostDiagnosticsCollector(
-            NodeConfig config, WebConfigFile webConfig, Optional<ScheduledBackups> backups, HeapUse heap) {
+            NodeConfig config, WebConfigFile webConfig, Optional<ScheduledBackups> backups, HeapUsage heap) {
         this.config = config;
         this.webConfig = webConfig;
         this.backups = backups;
@@ -58,7 +58,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 kind(storage),
                 certificates(),
                 logins(webConfig.state().config()),
-                Stream.concat(HeapFlags.withOtherWarnings(config).stream(), openAdminPort().stream())
+                Stream.concat(HeapFlagsCheck.withOtherWarnings(config).stream(), openAdminPort().stream())
                         .toList(),
                 heap.describe(),
                 backups.map(ScheduledBackups::status));
@@ -76,8 +76,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 + " see docs/security.md#nodes-and-operators");
     }
 
-    static Logins logins(WebConfig web) {
-        return new Logins(
+    static AuthenticationConfig logins(WebConfig web) {
+        return new AuthenticationConfig(
                 List.copyOf(web.passwords().keySet()),
                 web.tls().filter(tls -> tls.clientAuth().asks()).isPresent(),
                 web.verifiesClients());
@@ -111,7 +111,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     private void read(String use, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
         Path file = files.certificate();
         try {
-            TrustPath path = TrustPath.of(PemFiles.certificates(file), PemFiles.certificates(files.authorities()));
+            CertificateChain path = CertificateChain.of(PemFiles.certificates(file), PemFiles.certificates(files.authorities()));
             String host = config.cluster().self().host();
             boolean isForHost = Member.isLoopback(host) || AlternativeNames.isFor(path.leaf(), host);
             certificates.add(certificate(use, file.toString(), path, isForHost ? "" : host));
@@ -121,7 +121,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     }
 
     private static HostDiagnostics.Certificate certificate(
-            String use, String file, TrustPath path, String missingHost) {
+            String use, String file, CertificateChain path, String missingHost) {
         return new HostDiagnostics.Certificate(
                 use, file, path.firstToExpire().getSubjectX500Principal().getName(), path.expiry(), missingHost);
     }

@@ -1,17 +1,17 @@
 package dev.quorumgate.app.wiring;
 
-import dev.quorumgate.cluster.log.BacklogWatch;
+import dev.quorumgate.cluster.log.BacklogResumer;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.RaftNode;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.jobs.RunPruner;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.gateway.rules.Expirer;
-import dev.quorumgate.gateway.rules.LevelRecounter;
+import dev.quorumgate.gateway.rules.GaugeSumRecounter;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 public final class LeaderTasks {
     private LeaderTasks() {}
 
-    /** Runs the {@link Expirer}, the {@link RunPruner}, the {@link LevelRecounter} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
-    public static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
+    /** Runs the {@link Expirer}, the {@link RunPruner}, the {@link GaugeSumRecounter} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
+    public static SingleThreadExecutor startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Client leader = Client.operator(new Actor("(leader)", node.id().name()));
         CommandLog counting =
                 (step, waited, isWanted) -> log.append(step, waited, isWanted).whenComplete((outcome, failure) -> {
@@ -36,20 +36,20 @@ public final class LeaderTasks {
                 });
         CommandAppender appender = new CommandAppender(counting);
         Function<Command, CompletableFuture<Outcome>> append = command -> appender.append(leader, command);
-        OwnerThread thread = new OwnerThread("expiry");
+        SingleThreadExecutor thread = new SingleThreadExecutor("expiry");
         thread.every(Expirer.PAUSE_MILLIS, new Expirer(node::latest, append, () -> leads(node), System::nanoTime)::run);
         thread.every(Expirer.PAUSE_MILLIS, new EmptyLabelMerger(node::latest, append, () -> leads(node))::run);
         RunPruner pruner = new RunPruner(node::latest, append, () -> leads(node));
         thread.every(RunPruner.PAUSE_MILLIS, () -> pruner.run(Instant.now()));
-        LevelRecounter recounter = new LevelRecounter(node::latest, append, () -> leads(node));
-        thread.every(LevelRecounter.PAUSE_MILLIS, () -> recounter.run(Instant.now()));
+        GaugeSumRecounter recounter = new GaugeSumRecounter(node::latest, append, () -> leads(node));
+        thread.every(GaugeSumRecounter.PAUSE_MILLIS, () -> recounter.run(Instant.now()));
         return thread;
     }
 
-    public static OwnerThread startBacklogWatch(RaftNode node, CommandLog log, Supplier<TableQuota> quota) {
-        OwnerThread thread = new OwnerThread("backlog");
+    public static SingleThreadExecutor startBacklogWatch(RaftNode node, CommandLog log, Supplier<TableQuota> quota) {
+        SingleThreadExecutor thread = new SingleThreadExecutor("backlog");
         thread.every(
-                BacklogWatch.PAUSE_MILLIS, new BacklogWatch(node::latest, log::append, () -> leads(node), quota)::run);
+                BacklogResumer.PAUSE_MILLIS, new BacklogResumer(node::latest, log::append, () -> leads(node), quota)::run);
         return thread;
     }
 

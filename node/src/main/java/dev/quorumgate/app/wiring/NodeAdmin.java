@@ -3,19 +3,19 @@ package dev.quorumgate.app.wiring;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.MemberSurvey;
+import dev.quorumgate.cluster.model.MemberReportCollector;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.storage.folder.NodeId;
 import io.grpc.Status;
@@ -50,13 +50,13 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     private final PeerClient peers;
     private final UnaryOperator<Boolean> drain;
     private final NodeAlarms alarms;
-    private final MemberSurvey survey = new MemberSurvey(this::reportWithRefusedPushes);
+    private final MemberReportCollector survey = new MemberReportCollector(this::reportWithRefusedPushes);
 
     /** Creates reports. Futures complete on threads of the network or on the thread that applies log entries, which must not wait. */
-    private final OwnerThread thread = new OwnerThread("node-admin");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("node-admin");
 
     /** Appends marks. That may block for the log, and reports must not wait for it. */
-    private final OwnerThread marking = new OwnerThread("node-marks");
+    private final SingleThreadExecutor marking = new SingleThreadExecutor("node-marks");
 
     /** @param drain drains this node or ends that, and returns whether it was drained before */
     public NodeAdmin(
@@ -91,10 +91,10 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
 
     /** The members that this node knows. A node that is alone may have a new address, which the log gets with the next change. */
     @Override
-    public Configuration configuration() {
-        Configuration now = node.configuration();
+    public ClusterConfiguration configuration() {
+        ClusterConfiguration now = node.configuration();
         boolean isAlone = now.all().size() == 1 && now.isVoter(self().id());
-        return isAlone ? new Configuration(now.index(), List.of(self()), List.of()) : now;
+        return isAlone ? new ClusterConfiguration(now.index(), List.of(self()), List.of()) : now;
     }
 
     @Override
@@ -227,9 +227,9 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return member.id().equals(self().id());
     }
 
-    private SilentMemberException silent(Member member, @Nullable Throwable failure) {
+    private MemberUnreachableException silent(Member member, @Nullable Throwable failure) {
         Throwable cause = Futures.cause(failure == null ? new IOException() : failure);
-        return new SilentMemberException(
+        return new MemberUnreachableException(
                 member.name(),
                 member.adminAddress(),
                 isOfOlderVersion(cause)

@@ -3,18 +3,18 @@ package dev.quorumgate.app.wiring;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
-import dev.quorumgate.cluster.alarms.AlarmBoard;
-import dev.quorumgate.cluster.alarms.DiskWatch;
-import dev.quorumgate.cluster.alarms.HeapUse;
-import dev.quorumgate.cluster.alarms.HeapWatch;
-import dev.quorumgate.cluster.alarms.LeaderWatch;
-import dev.quorumgate.cluster.alarms.SyncWatch;
-import dev.quorumgate.cluster.health.HealthWatch;
-import dev.quorumgate.cluster.leader.LeaderRound;
+import dev.quorumgate.cluster.alarms.AlarmRegistry;
+import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
+import dev.quorumgate.cluster.alarms.HeapUsage;
+import dev.quorumgate.cluster.alarms.HeapMonitor;
+import dev.quorumgate.cluster.alarms.LeaderMonitor;
+import dev.quorumgate.cluster.alarms.FsyncMonitor;
+import dev.quorumgate.cluster.health.HealthMonitor;
+import dev.quorumgate.cluster.leader.LeaderControlLoop;
 import dev.quorumgate.cluster.leader.PushAdmission;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -26,9 +26,9 @@ import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.http.server.ReadMemoryBudget;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the watches of this node, and connects them to operators and the other members. A watch checks one cause, such as a full disk, and raises
- * or clears its alarm on the {@link AlarmBoard}. The watches need several threads, because a hanging disk or a full collection blocks some of them.
+ * or clears its alarm on the {@link AlarmRegistry}. The watches need several threads, because a hanging disk or a full collection blocks some of them.
  */
 public final class NodeAlarms implements PeerNotifications {
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
@@ -54,17 +54,17 @@ public final class NodeAlarms implements PeerNotifications {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
     private final String self;
-    private final AlarmBoard board;
+    private final AlarmRegistry board;
     private final PushAdmission admission;
-    private final HeapUse heapUse;
+    private final HeapUsage heapUse;
     private final ForeignMembership foreignMembership;
     private final Supplier<Optional<String>> fileProblem;
     private final MemberReports reports = new MemberReports(System::nanoTime);
-    private final DiskWatch disk;
-    private final HeapWatch heap;
-    private final SyncWatch syncs;
-    private final LeaderWatch leaders;
-    private final LeaderRound round;
+    private final DiskSpaceMonitor disk;
+    private final HeapMonitor heap;
+    private final FsyncMonitor syncs;
+    private final LeaderMonitor leaders;
+    private final LeaderControlLoop round;
 
     /** Bound later, because the backups that read snapshots also report damage here. */
     private volatile BooleanSupplier snapshotCheck = () -> false;
@@ -84,7 +84,7 @@ public final class NodeAlarms implements PeerNotifications {
      */
     public NodeAlarms(
             NodeConfig config,
-            NodeCondition condition,
+            NodeHealthState condition,
             RaftNode node,
             PeerClient peers,
             WatchedFiles files,
@@ -99,19 +99,19 @@ public final class NodeAlarms implements PeerNotifications {
         foreignMembership = node.foreignMembership();
         fileProblem = files.problem();
 
-        DiskWatch.Owner owner = ownerOf(node, admission, supervisor, termination);
+        DiskSpaceMonitor.Owner owner = ownerOf(node, admission, supervisor, termination);
         disk = watches.opened(
-                "disk watch", DiskWatch.start(self, config.storage(), config.storageReserveBytes(), board, owner));
+                "disk watch", DiskSpaceMonitor.start(self, config.storage(), config.storageReserveBytes(), board, owner));
         accountFor(node, config, heapUse);
         heap = watches.opened(
-                "heap watch", HeapWatch.start(heapUse, readsOf(node, condition.readMemory()), self, board));
-        syncs = watches.opened("sync watch", SyncWatch.start(node::statistics, self, board));
-        leaders = new LeaderWatch(node.id(), board, config.raft().electionTimeout(), System::nanoTime);
+                "heap watch", HeapMonitor.start(heapUse, readsOf(node, condition.readMemory()), self, board));
+        syncs = watches.opened("sync watch", FsyncMonitor.start(node::statistics, self, board));
+        leaders = new LeaderMonitor(node.id(), board, config.raft().electionTimeout(), System::nanoTime);
         supervisor.readiness().askAboutHealth(leaders::unhealthyBecause);
 
-        OwnerThread thread = watches.opened("leader's round", new OwnerThread("leader-round"));
+        SingleThreadExecutor thread = watches.opened("leader's round", new SingleThreadExecutor("leader-round"));
         ClusterPeers cluster = new RaftClusterPeers(node, peers, supervisor.readiness(), disk);
-        round = new LeaderRound(cluster, board, admission, System::nanoTime, thread::run);
+        round = new LeaderControlLoop(cluster, board, admission, System::nanoTime, thread::run);
         ReportPoller.Listener listener = (local, others, fresh) -> {
             leaders.check(local, others);
             return round.update(local, others, fresh);
@@ -120,13 +120,13 @@ public final class NodeAlarms implements PeerNotifications {
         condition.askMembersBy(poller::poll);
         thread.every(ReportPoller.PERIOD_MILLIS, poller::poll);
 
-        watches.opened("health watch", new HealthWatch(node, reports, board, files.certificateEnd()).start());
-        watches.opened("config watch", new OwnerThread("config-watch")).every(FILES_MILLIS, this::checkFiles);
-        watches.opened("snapshot watch", new OwnerThread("snapshot-watch"))
+        watches.opened("health watch", new HealthMonitor(node, reports, board, files.certificateEnd()).start());
+        watches.opened("config watch", new SingleThreadExecutor("config-watch")).every(FILES_MILLIS, this::checkFiles);
+        watches.opened("snapshot watch", new SingleThreadExecutor("snapshot-watch"))
                 .every(FILES_MILLIS, () -> node.findSnapshotDamage().ifPresent(this::damaged));
     }
 
-    AlarmBoard board() {
+    AlarmRegistry board() {
         return board;
     }
 
@@ -231,16 +231,16 @@ public final class NodeAlarms implements PeerNotifications {
         snapshotCheck = check;
     }
 
-    private static void accountFor(RaftNode node, NodeConfig config, HeapUse heapUse) {
+    private static void accountFor(RaftNode node, NodeConfig config, HeapUsage heapUse) {
         heapUse.addState(node::latest);
         heapUse.limitTables(node::tableQuota);
         heapUse.limitTables(
                 () -> new TableQuota(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE));
-        heapUse.add(HeapPlan.Part.COMMANDS, node::heldBytes);
+        heapUse.add(HeapBudgets.Part.COMMANDS, node::heldBytes);
     }
 
-    private static HeapWatch.Reads readsOf(RaftNode node, ReadMemory readMemory) {
-        return new HeapWatch.Reads() {
+    private static HeapMonitor.Reads readsOf(RaftNode node, ReadMemoryBudget readMemory) {
+        return new HeapMonitor.Reads() {
             @Override
             public void limitGrowth(long room) {
                 readMemory.cache().limitGrowth(room);
@@ -250,7 +250,7 @@ public final class NodeAlarms implements PeerNotifications {
             public LongSupplier giveWay() {
                 return readMemory.giveWay(
                         node.latest(),
-                        node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()
+                        node.marked().map(view -> new ReadMemoryBudget.HeldView(view, node::forgetMarked)).stream()
                                 .toList());
             }
 
@@ -261,9 +261,9 @@ public final class NodeAlarms implements PeerNotifications {
         };
     }
 
-    private static DiskWatch.Owner ownerOf(
+    private static DiskSpaceMonitor.Owner ownerOf(
             RaftNode node, PushAdmission admission, NodeFaults faults, ShutdownHook termination) {
-        return new DiskWatch.Owner() {
+        return new DiskSpaceMonitor.Owner() {
             @Override
             public void shortenLog() {
                 Futures.whenDone(node.shortenLog(SNAPSHOT_TIMEOUT), (index, failure) -> {

@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
@@ -109,7 +109,7 @@ public final class NodeBackups implements BackupSource {
 
     private BackupManifest manifest(PinnedSnapshot snapshot) {
         ReadOnlyStore.About about = snapshot.about();
-        Groups.Position position = about.position();
+        StateView.Position position = about.position();
         return new BackupManifest(
                 about.clusterId(),
                 node,

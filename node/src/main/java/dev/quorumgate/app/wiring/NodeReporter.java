@@ -1,13 +1,13 @@
 package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.StopPermission;
-import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.gateway.telemetry.Readiness;
@@ -15,7 +15,7 @@ import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.folder.NodeId;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.time.Clock;
@@ -74,10 +74,10 @@ public final class NodeReporter {
     NodeReport report() {
         Optional<RaftStatus> status = node.status();
         Optional<ReplicationStatistics> statistics = node.statistics();
-        Groups view = node.latest();
+        StateView view = node.latest();
         Instant now = clock.instant();
         NodeReport.Disk disk = alarms.disk();
-        Configuration configuration = node.configuration();
+        ClusterConfiguration configuration = node.configuration();
         dev.quorumgate.proto.admin.NodeReport.Builder report = dev.quorumgate.proto.admin.NodeReport.newBuilder()
                 .setMember(self.get().toMessage())
                 .setWebUrl(webUrl.get())
@@ -120,7 +120,7 @@ public final class NodeReporter {
                 .addAllFollowers(
                         statistics.map(ReplicationStatistics::followers).orElse(List.of()))
                 .addAllWaiting(
-                        messages(node.waiting().stream().map(WaitingNode::node).toList()))
+                        messages(node.waiting().stream().map(JoiningNode::node).toList()))
                 .addAllLeaderless(alarms.reports().snapshot(configuration, node.id()).stream()
                         .filter(MemberStatus::isLeaderless)
                         .map(other -> other.member().id().toString())

@@ -1,6 +1,6 @@
 package dev.quorumgate.app.wiring;
 
-import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -20,9 +20,9 @@ final class RaftClusterPeers implements ClusterPeers {
     private final RaftNode node;
     private final PeerClient peers;
     private final Readiness readiness;
-    private final DiskWatch disk;
+    private final DiskSpaceMonitor disk;
 
-    RaftClusterPeers(RaftNode node, PeerClient peers, Readiness readiness, DiskWatch disk) {
+    RaftClusterPeers(RaftNode node, PeerClient peers, Readiness readiness, DiskSpaceMonitor disk) {
         this.node = node;
         this.peers = peers;
         this.readiness = readiness;

@@ -4,15 +4,15 @@ import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.recovery.BackupFile;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.telemetry.BackupStatus;
 import dev.quorumgate.gateway.telemetry.LastBackup;
 import dev.quorumgate.storage.backup.BackupFolder;
-import dev.quorumgate.storage.backup.ReserveGuard;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.backup.DiskReserveGuard;
+import dev.quorumgate.storage.folder.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -75,13 +75,13 @@ public final class ScheduledBackups {
     }
 
     /** Starts the schedule. The node must have caught up with its cluster. */
-    public Closeable start(DataFolder.Identity identity) {
+    public Closeable start(DataDirectory.Identity identity) {
         BackupFolder folder =
                 new BackupFolder(settings.folder(), identity.node(), identity.clusterId() + identity.incarnation());
-        OwnerThread worker = new OwnerThread("backups");
+        SingleThreadExecutor worker = new SingleThreadExecutor("backups");
         worker.run(() -> check(folder));
         worker.every(atMostHalfAnInterval(CHECK_PERIOD).toMillis(), () -> check(folder));
-        OwnerThread watch = new OwnerThread("backup-watch");
+        SingleThreadExecutor watch = new SingleThreadExecutor("backup-watch");
         watch.every(ATTEMPT_MAX.toMillis() / 2, () -> stall().ifPresent(this::log));
         return () -> {
             worker.close();
@@ -149,7 +149,7 @@ public final class ScheduledBackups {
         try {
             try (FileChannel file = folder.begin()) {
                 source.writeTo(
-                        ReserveGuard.around(
+                        DiskReserveGuard.around(
                                 Channels.newOutputStream(file),
                                 settings.folder(),
                                 config.storage(),

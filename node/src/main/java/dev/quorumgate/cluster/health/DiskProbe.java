@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.health;
 
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.text.FileFailure;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,7 +21,7 @@ final class DiskProbe implements Closeable {
     /** A full disk has its own alarm and its own rules. */
     private static final long FULL_BYTES = 4 << 20;
 
-    private final OwnerThread thread = new OwnerThread("disk-probe");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("disk-probe");
     private volatile boolean isWriting;
     private volatile Optional<String> failure = Optional.empty();
     private volatile long latencyNanos;
@@ -36,14 +36,14 @@ final class DiskProbe implements Closeable {
             ticksOfThisWrite++;
         } else {
             ticksOfLastWrite = ticksOfThisWrite;
-            if (ticksSinceStart >= Ticks.PER_SECOND) {
+            if (ticksSinceStart >= TickClock.PER_SECOND) {
                 ticksSinceStart = 0;
                 ticksOfThisWrite = 0;
                 isWriting = true;
                 thread.run(() -> write(folder));
             }
         }
-        return Duration.ofMillis(Math.max(ticksOfLastWrite, ticksOfThisWrite) * Ticks.MILLIS);
+        return Duration.ofMillis(Math.max(ticksOfLastWrite, ticksOfThisWrite) * TickClock.MILLIS);
     }
 
     /** The time of a write. It rises at once and falls gradually, so one fast write does not make an erratic disk look fast. */

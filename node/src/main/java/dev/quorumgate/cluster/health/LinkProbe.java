@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.health;
 
-import dev.quorumgate.common.grpc.HostAddresses;
+import dev.quorumgate.common.grpc.DnsCache;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ class LinkProbe implements Closeable {
     }
 
     private Optional<SocketChannel> begin() {
-        List<InetSocketAddress> targets = HostAddresses.lastGood(address);
+        List<InetSocketAddress> targets = DnsCache.lastGood(address);
         // With several addresses, it is unknown which one the member listens on.
         if (targets.size() != 1) {
             return Optional.empty();

@@ -46,7 +46,7 @@ final class LeaderHandover {
     }
 
     /** Transfers leadership, if necessary, to a voter that is ready. Without one, this node continues to lead. */
-    void check(boolean isDrained, boolean isCorrupt, List<MemberStatus> voters, Tenure tenure) {
+    void check(boolean isDrained, boolean isCorrupt, List<MemberStatus> voters, LeaderTerm tenure) {
         if (isUnderWay || nextNanos - nanos.getAsLong() > 0) {
             return;
         }
@@ -67,7 +67,7 @@ final class LeaderHandover {
      * Whether a voter hears from another one that has no leader and that this node does not hear from. A member that can
      * reach this node, but cannot be reached, would not benefit from another leader.
      */
-    private static boolean bridges(NodeReport voter, MemberStatus other, Tenure tenure) {
+    private static boolean bridges(NodeReport voter, MemberStatus other, LeaderTerm tenure) {
         return other.nowNanos() - tenure.sinceNanos() > TENURE_MIN.toNanos()
                 && voter.leaderless().contains(other.member().id())
                 && !tenure.hears(other)

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.leader;
 
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.reports.LocalState;
@@ -52,7 +52,7 @@ public final class PushAdmission implements WriteAdmission {
 
     @Override
     public long unpackedBytesMax() {
-        return HeapPlan.unpackedBytesMax(tableQuota());
+        return HeapBudgets.unpackedBytesMax(tableQuota());
     }
 
     @Override
@@ -90,7 +90,7 @@ public final class PushAdmission implements WriteAdmission {
         return limits.refusal().isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < VALID_NANOS);
     }
 
-    void decide(LocalState local, DiskSpacePolicy.Voter own, List<MemberStatus> others, Tenure tenure) {
+    void decide(LocalState local, DiskSpacePolicy.Voter own, List<MemberStatus> others, LeaderTerm tenure) {
         limits = WriteLimits.of(local, own, others, tenure, senderBytes);
     }
 

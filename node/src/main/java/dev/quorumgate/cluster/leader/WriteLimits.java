@@ -25,7 +25,7 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
     /** The largest entry that all voters store, the voter that sets this limit, and the highest log format that all members read. */
     record EntryLimit(int bytes, String smallest, int format) {}
 
-    static WriteLimits of(LocalState local, Voter own, List<MemberStatus> others, Tenure tenure, long senderBytes) {
+    static WriteLimits of(LocalState local, Voter own, List<MemberStatus> others, LeaderTerm tenure, long senderBytes) {
         // A member that has not reported its heap may have the smallest.
         TableQuota quota = others.stream()
                 .map(other -> tenure.reportOf(other).flatMap(NodeReport::heap))
@@ -40,7 +40,7 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
         return new WriteLimits(DiskSpacePolicy.refusal(voters.toList()), entryLimit(local, others, tenure), quota);
     }
 
-    private static Voter voter(MemberStatus voter, Tenure tenure) {
+    private static Voter voter(MemberStatus voter, LeaderTerm tenure) {
         Optional<NodeReport> report = tenure.reportOf(voter);
         return new Voter(
                 voter.member().name(),
@@ -50,7 +50,7 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
                 report.map(NodeReport::disk));
     }
 
-    private static Optional<EntryLimit> entryLimit(LocalState local, List<MemberStatus> others, Tenure tenure) {
+    private static Optional<EntryLimit> entryLimit(LocalState local, List<MemberStatus> others, LeaderTerm tenure) {
         if (others.stream().anyMatch(tenure::awaits)) {
             return Optional.empty();
         }
@@ -70,7 +70,7 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
      * An upgraded voter responds before it has opened its data. If that fails, it needs the old version and the old format. A new cluster
      * does not wait for this, because it would reject its first requests. A non-voter holds no format back until it has responded.
      */
-    private static int formatOf(MemberStatus member, LocalState local, Tenure tenure) {
+    private static int formatOf(MemberStatus member, LocalState local, LeaderTerm tenure) {
         boolean mayBeRolledBack = !member.isRunning() && local.recordedFormat() > LogFormat.READ_BY_ALL;
         return member.isVoter() && (tenure.isSilent(member) || mayBeRolledBack)
                 ? 0

@@ -13,11 +13,11 @@ public interface CommandLog {
      *
      * @param waited how long its request has waited for others. If the log stores nothing, that counts towards the timeout
      * @param isWanted called each time before the command may get into the log, by a thread that must not wait. If it returns
-     *     false, the result is an {@link AbandonedException}, or an {@link OutcomeUnknownException} if the command may be in the
+     *     false, the result is an {@link CommandAbandonedException}, or an {@link OutcomeUnknownException} if the command may be in the
      *     log already
      * @return the outcome, or one of these exceptions: {@link NotAppendedException} if the command had no effect and can be sent
      *     again, {@link StoreFullException} if that is true only once the disks have space, {@link OutcomeUnknownException} if
-     *     the command may still take effect, {@link TooLargeException}. Any thread may complete the result, so slow work must
+     *     the command may still take effect, {@link CommandTooLargeException}. Any thread may complete the result, so slow work must
      *     continue on a thread of its own
      */
     CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted);

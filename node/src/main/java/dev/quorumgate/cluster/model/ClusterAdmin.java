@@ -22,7 +22,7 @@ public interface ClusterAdmin {
     Optional<Member> leader();
 
     /** The members that this node knows. */
-    Configuration configuration();
+    ClusterConfiguration configuration();
 
     NodeReport report();
 
@@ -30,7 +30,7 @@ public interface ClusterAdmin {
      * The report of a member, which may be this node, once it has applied a log index, or shortly before the timeout.
      *
      * @param appliedIndex 0 for immediately
-     * @return or {@link SilentMemberException}
+     * @return or {@link MemberUnreachableException}
      */
     CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout);
 

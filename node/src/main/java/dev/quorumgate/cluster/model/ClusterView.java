@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  *
  * @param silent for each member without a report, the reason
  */
-public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
+public record ClusterView(ClusterConfiguration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
     /** The prefix of the reason for rejecting pushes without a quorum. The CLI of any version recognizes it. */
     public static final String NO_MAJORITY = "no majority";
 
@@ -48,10 +48,10 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
     }
 
     /** Like {@link #gather(ClusterAdmin, long, Duration)}, with another way to ask a member. */
-    static CompletableFuture<ClusterView> gather(Configuration known, Asking asking, Duration time) {
+    static CompletableFuture<ClusterView> gather(ClusterConfiguration known, Asking asking, Duration time) {
         long begun = System.nanoTime();
         return ask(asking, known.all(), time).thenCompose(first -> {
-            Configuration newest = newest(known, first);
+            ClusterConfiguration newest = newest(known, first);
             List<Member> unasked = newest.all().stream()
                     .filter(member -> first.stream().noneMatch(answer -> answer.id.equals(member.id())))
                     .toList();
@@ -75,16 +75,16 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
                 .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
     }
 
-    private static Configuration newest(Configuration known, List<Answer> answers) {
+    private static ClusterConfiguration newest(ClusterConfiguration known, List<Answer> answers) {
         return answers.stream()
                 .flatMap(answer -> answer.report.stream())
                 .map(NodeReport::configuration)
                 .filter(each -> each.index() > known.index())
-                .max(Comparator.comparingLong(Configuration::index))
+                .max(Comparator.comparingLong(ClusterConfiguration::index))
                 .orElse(known);
     }
 
-    private static ClusterView of(Configuration configuration, List<Answer> first, List<Answer> second) {
+    private static ClusterView of(ClusterConfiguration configuration, List<Answer> first, List<Answer> second) {
         Map<NodeId, NodeReport> reports = new TreeMap<>();
         Map<NodeId, String> silent = new TreeMap<>();
         for (List<Answer> answers : List.of(first, second)) {

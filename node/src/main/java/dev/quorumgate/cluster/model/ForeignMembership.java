@@ -81,7 +81,7 @@ public final class ForeignMembership {
     private String describe(String clusterId) {
         return "cluster " + clusterId + " has this node, " + self.name()
                 + ", as a member, but its data directory belongs to a new cluster of its own. Start it with its old data directory. If that is lost, "
-                + Rejoining.steps(self.name() + " " + self) + ". If cluster " + clusterId
+                + RejoinInstructions.steps(self.name() + " " + self) + ". If cluster " + clusterId
                 + " is no longer needed, stop its other members";
     }
 }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /** Changes the members of the cluster, on the leader. The caller decides whether a change is safe. Thread-safe. */
 public interface Membership {
     /** The nodes that wait to be added. Only the leader knows them; empty on other nodes. */
-    List<WaitingNode> waiting();
+    List<JoiningNode> waiting();
 
     /**
      * Changes the configuration in one step, and continues if the caller disconnects. Removed members are notified
@@ -17,11 +17,11 @@ public interface Membership {
      * @param to its index has no meaning
      * @param why for the log: the change and its caller
      * @return log index of the new configuration; completes exceptionally with {@link NotLeaderException}, {@link
-     *     ChangeUnderWayException} if another change is in progress or {@code from} is out of date, {@link
-     *     SilentMemberException} if a new member receives nothing, or {@link NodeException} if more than one voter differs,
+     *     ChangeInProgressException} if another change is in progress or {@code from} is out of date, {@link
+     *     MemberUnreachableException} if a new member receives nothing, or {@link NodeException} if more than one voter differs,
      *     or if Raft refuses, with its text
      */
-    CompletableFuture<Long> change(Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress);
+    CompletableFuture<Long> change(ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress);
 
     /**
      * The progress of a change.

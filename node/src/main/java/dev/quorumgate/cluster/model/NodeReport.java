@@ -66,8 +66,8 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     /** The configuration that the node knows. */
-    public Configuration configuration() {
-        return new Configuration(
+    public ClusterConfiguration configuration() {
+        return new ClusterConfiguration(
                 message.getConfigurationIndex(), members(message.getVotersList()), members(message.getNonVotersList()));
     }
 
@@ -162,7 +162,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     public Optional<Heap> heap() {
         return message.getHeapBytes() <= 0
                 ? Optional.empty()
-                : Optional.of(new Heap(new HeapPlan(message.getHeapBytes()), message.getHeapIsTight()));
+                : Optional.of(new Heap(new HeapBudgets(message.getHeapBytes()), message.getHeapIsTight()));
     }
 
     /** Why the leader refuses pushes; empty if it accepts them, and on a node that does not lead. */
@@ -207,7 +207,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
      *
      * @param isTight whether it is so full that the replicated tables should shrink
      */
-    public record Heap(HeapPlan plan, boolean isTight) {
+    public record Heap(HeapBudgets plan, boolean isTight) {
         public TableQuota tables(long senderBytes) {
             return plan.tables(senderBytes, isTight);
         }

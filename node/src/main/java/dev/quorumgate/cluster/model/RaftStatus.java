@@ -18,7 +18,7 @@ public record RaftStatus(
         long commitIndex,
         long appliedIndex,
         long snapshotIndex,
-        Configuration members) {
+        ClusterConfiguration members) {
 
     /** The role of a node in Raft. */
     public enum Role {

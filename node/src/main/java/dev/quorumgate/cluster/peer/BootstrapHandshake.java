@@ -2,11 +2,11 @@ package dev.quorumgate.cluster.peer;
 
 import dev.quorumgate.proto.peer.GreetReply;
 import dev.quorumgate.proto.peer.GreetRequest;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import java.io.IOException;
 
-/** Answers greetings of starting members, and remembers the data folder of each. Thread-safe. @see FirstStart */
+/** Answers greetings of starting members, and remembers the data folder of each. Thread-safe. @see InitialBootstrap */
 public final class BootstrapHandshake {
     private final NodeIdentity own;
     private final boolean hasBackup;
@@ -33,12 +33,12 @@ public final class BootstrapHandshake {
         return hasBackup && !own.get().hasCluster();
     }
 
-    DataFolder.Identity identity() {
+    DataDirectory.Identity identity() {
         return own.get();
     }
 
     synchronized GreetReply greet(GreetRequest caller) throws IOException {
-        DataFolder.Identity identity = own.get();
+        DataDirectory.Identity identity = own.get();
         GreetReply.Builder reply = GreetReply.newBuilder()
                 .setNodeId(identity.node())
                 .setInitialMembers(identity.initialMembers())
@@ -47,7 +47,7 @@ public final class BootstrapHandshake {
                 .setStage(stage(identity));
         // Later members have not met the first ones, and none of these starts a new cluster.
         boolean cameLater = identity.id().suffix().isPresent();
-        boolean hasJoined = identity.origin() == DataFolder.Identity.Origin.JOINED && identity.founded();
+        boolean hasJoined = identity.origin() == DataDirectory.Identity.Origin.JOINED && identity.founded();
         if (mustRestore() || (!isOfTheSame(caller.getClusterId(), identity) && !hasJoined)) {
             return reply.setVerdict(GreetReply.Verdict.OTHER_MEMBERS).build();
         }
@@ -64,7 +64,7 @@ public final class BootstrapHandshake {
         return reply.setVerdict(GreetReply.Verdict.WELCOME).build();
     }
 
-    private GreetReply.Stage stage(DataFolder.Identity identity) {
+    private GreetReply.Stage stage(DataDirectory.Identity identity) {
         if (!identity.founded()) {
             return GreetReply.Stage.BEGINNING;
         }
@@ -72,7 +72,7 @@ public final class BootstrapHandshake {
     }
 
     /** an older version on this data folder greets with the id of the cluster */
-    private static boolean isOfTheSame(String greeting, DataFolder.Identity identity) {
+    private static boolean isOfTheSame(String greeting, DataDirectory.Identity identity) {
         return greeting.equals(identity.greetingId()) || greeting.equals(identity.clusterId());
     }
 
@@ -94,7 +94,7 @@ public final class BootstrapHandshake {
     }
 
     GreetRequest request() {
-        DataFolder.Identity identity = own.get();
+        DataDirectory.Identity identity = own.get();
         return GreetRequest.newBuilder()
                 .setClusterId(identity.greetingId())
                 .setNodeId(identity.node())

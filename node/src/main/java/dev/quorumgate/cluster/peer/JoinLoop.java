@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.folder.NodeId;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import java.io.IOException;
@@ -75,7 +75,7 @@ public final class JoinLoop {
             }
             Thread.sleep(CHECK_MILLIS);
         }
-        own.become(DataFolder.Identity::founding);
+        own.become(DataDirectory.Identity::founding);
     }
 
     /**
@@ -138,7 +138,7 @@ public final class JoinLoop {
     }
 
     private JoinRequest request(boolean ready) {
-        DataFolder.Identity identity = own.get();
+        DataDirectory.Identity identity = own.get();
         return JoinRequest.newBuilder()
                 .setClusterId(identity.clusterId())
                 .setNode(self.toMessage())

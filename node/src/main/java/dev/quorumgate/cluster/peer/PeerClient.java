@@ -8,7 +8,7 @@ import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.grpc.HostAddresses;
+import dev.quorumgate.common.grpc.DnsCache;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.proto.peer.CurrentTermReply;
@@ -142,7 +142,7 @@ public final class PeerClient implements PeerLink {
 
     @Override
     public CompletableFuture<Boolean> canConnect(String address, Duration timeout) {
-        String target = HostAddresses.lastGood(address).stream()
+        String target = DnsCache.lastGood(address).stream()
                 .findFirst()
                 .map(known -> known.getAddress().getHostAddress() + ":" + known.getPort())
                 .orElse(address);
@@ -177,9 +177,9 @@ public final class PeerClient implements PeerLink {
         Futures.whenDone(
                 answer,
                 (report, failure) -> Stream.of(asked.adminAddress(), asked.raftAddress())
-                        .map(HostAddresses::of)
+                        .map(DnsCache::of)
                         .filter(host -> failure != null || host.lastGood().isEmpty())
-                        .forEach(HostAddresses::refresh));
+                        .forEach(DnsCache::refresh));
         return answer;
     }
 

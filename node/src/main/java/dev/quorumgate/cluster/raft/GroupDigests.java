@@ -4,19 +4,19 @@ import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** The hashes of all groups of a view, in the order of their keys, computed one by one. */
 final class GroupDigests implements Iterator<GroupDigest> {
-    private final Groups view;
+    private final StateView view;
     private final Iterator<Leaf<GroupingKey, Group>> leaves;
     private @Nullable Leaf<GroupingKey, Group> leaf;
     private int next;
 
-    GroupDigests(Groups view) {
+    GroupDigests(StateView view) {
         this.view = view;
         this.leaves = view.byKey().iterator();
     }

@@ -6,12 +6,12 @@ import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.members.LeadershipTransfer;
 import dev.quorumgate.cluster.raft.members.RatisMembership;
-import dev.quorumgate.cluster.raft.members.RemovalWatch;
-import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.members.RemovalDetector;
+import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
-import dev.quorumgate.cluster.raft.workaround.StalledAppenderWatch;
-import dev.quorumgate.common.concurrent.Moment;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.cluster.raft.workaround.StalledAppenderMonitor;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,29 +31,29 @@ final class Housekeeping implements AutoCloseable {
     /** Of the pushes to a group in this number of rounds, the store gets only the last one. */
     private static final int ROUNDS_PER_WRITE = 5;
 
-    private final Division division;
+    private final RatisDivision division;
     private final GroupStateMachine stateMachine;
     private final SnapshotRequests snapshots;
     private final RaftSettings settings;
-    private final RemovalWatch removal;
+    private final RemovalDetector removal;
     private final RatisMembership membership;
     private final LeadershipTransfer leadership;
-    private final StalledAppenderWatch senders;
-    private final SilentMembers silentMembers;
-    private final OwnerThread thread = new OwnerThread("raft-housekeeping");
+    private final StalledAppenderMonitor senders;
+    private final UnreachableMemberLogger silentMembers;
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("raft-housekeeping");
 
     private long rounds;
     private int roundsOutside;
     private Optional<RaftStatus> logged = Optional.empty();
     /** When this node lost its leader; null while it knows one. */
-    private volatile @Nullable Moment leaderlessSince;
+    private volatile @Nullable SuspendAwareInstant leaderlessSince;
 
     Housekeeping(
-            Division division,
+            RatisDivision division,
             GroupStateMachine stateMachine,
             SnapshotRequests snapshots,
             RaftSettings settings,
-            RemovalWatch removal,
+            RemovalDetector removal,
             RatisMembership membership,
             LeadershipTransfer leadership) {
         this.division = division;
@@ -63,15 +63,15 @@ final class Housekeeping implements AutoCloseable {
         this.removal = removal;
         this.membership = membership;
         this.leadership = leadership;
-        this.senders = new StalledAppenderWatch(division);
-        this.silentMembers = new SilentMembers(settings.electionTimeout());
+        this.senders = new StalledAppenderMonitor(division);
+        this.silentMembers = new UnreachableMemberLogger(settings.electionTimeout());
         thread.every(1000, this::round);
     }
 
     /** The time since this node lost its leader, to within a second; zero if it knows one. */
     Duration leaderless() {
-        Moment since = leaderlessSince;
-        return since == null ? Duration.ZERO : since.until(Moment.now());
+        SuspendAwareInstant since = leaderlessSince;
+        return since == null ? Duration.ZERO : since.until(SuspendAwareInstant.now());
     }
 
     @Override
@@ -136,7 +136,7 @@ final class Housekeeping implements AutoCloseable {
         if (now.leader().isPresent()) {
             leaderlessSince = null;
         } else if (leaderlessSince == null) {
-            leaderlessSince = Moment.now();
+            leaderlessSince = SuspendAwareInstant.now();
         }
         boolean changed = logged.map(before ->
                         before.role() != now.role() || !before.leader().equals(now.leader()))

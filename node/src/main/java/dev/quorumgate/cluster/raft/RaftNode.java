@@ -1,22 +1,22 @@
 package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.GroupDigest;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.FencingState;
 import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
-import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.PeerRequests;
@@ -24,18 +24,18 @@ import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
-import dev.quorumgate.cluster.raft.read.LeaderSearch;
+import dev.quorumgate.cluster.raft.read.LeaderLocator;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.write.Batcher;
-import dev.quorumgate.cluster.raft.write.FormatRecorder;
-import dev.quorumgate.cluster.raft.write.LeaderPath;
-import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.cluster.raft.write.LogFormatRecorder;
+import dev.quorumgate.cluster.raft.write.ProposalForwarder;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
 import dev.quorumgate.storage.folder.NodeId;
@@ -59,20 +59,20 @@ import java.util.function.Supplier;
  * before {@link #start}. Commands and reads then wait, as they do during an election. Its only state is
  * whether Raft has been started, and whether it takes part.
  */
-public final class RaftNode implements GroupsReader, PeerRequests, Membership, Closeable {
+public final class RaftNode implements StateReader, PeerRequests, Membership, Closeable {
 
     private final RaftSettings settings;
     private final PeerLink link;
     private final Clock clock;
     private final NodeFaults faults;
     private final WriteAdmission admission;
-    private final Consumer<Groups> afterUnloading;
+    private final Consumer<StateView> afterUnloading;
     private final Supplier<String> whyNotStarted;
     private final ForeignMembership foreignMembership;
-    private final LeaderPath leaderPath;
+    private final ProposalForwarder leaderPath;
     private final Batcher batcher;
     private final CompletableFuture<RunningRaft> started = new CompletableFuture<>();
-    private volatile Participation participation = Participation.FULL;
+    private volatile FencingState participation = FencingState.FULL;
 
     /**
      * A node that has not been started.
@@ -88,7 +88,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
             Clock clock,
             NodeFaults faults,
             WriteAdmission admission,
-            Consumer<Groups> afterUnloading,
+            Consumer<StateView> afterUnloading,
             Supplier<String> whyNotStarted) {
         this.settings = settings;
         this.link = link;
@@ -101,11 +101,11 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
                 settings.self(),
                 () -> settings.beganEmpty() && configuration().all().size() <= 1,
                 System::nanoTime);
-        this.leaderPath = new LeaderPath(link, whyNotStarted, this::latest, this::participation);
+        this.leaderPath = new ProposalForwarder(link, whyNotStarted, this::latest, this::participation);
         this.batcher = new Batcher(
                 settings.commandBytesMax(),
                 settings.pushTimeout(),
-                Moment::now,
+                SuspendAwareInstant::now,
                 () -> foreignMembership.refusal().or(() -> participation().refusesPushesBecause()),
                 leaderPath);
     }
@@ -154,7 +154,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     @Override
-    public CompletableFuture<Groups> linearizable() {
+    public CompletableFuture<StateView> linearizable() {
         Optional<String> aside = participation().asideBecause();
         if (aside.isPresent()) {
             return CompletableFuture.failedFuture(new ReadUnavailableException(aside.get()));
@@ -169,8 +169,8 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     @Override
-    public Groups latest() {
-        return running().map(raft -> raft.barrier.latest()).orElse(Groups.EMPTY);
+    public StateView latest() {
+        return running().map(raft -> raft.barrier.latest()).orElse(StateView.EMPTY);
     }
 
     /** The state of Raft; empty before the start. */
@@ -198,11 +198,11 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         return settings;
     }
 
-    public Participation participation() {
+    public FencingState participation() {
         return participation;
     }
 
-    public void setParticipation(Participation now) {
+    public void setParticipation(FencingState now) {
         participation = now;
     }
 
@@ -226,7 +226,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         long begun = System.nanoTime();
         return whenRunning(maxWait, reason -> new NoQuorumException(reason, 0, List.of()))
                 .thenCompose(raft -> raft.search.find(maxWait.minusNanos(System.nanoTime() - begun)))
-                .thenApply(LeaderSearch.Leader::member);
+                .thenApply(LeaderLocator.Leader::member);
     }
 
     /** Whether this node leads. Asks a majority to confirm it. */
@@ -249,7 +249,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
             // The check unpacks the entry. If this heap has no room for that, the leader refuses the entry anyway.
             if (proposal.unpackedBytes()
                     <= Math.max(
-                            settings.entryBytesMax(), HeapPlan.ofThisProcess().unpackedBytesMax())) {
+                            settings.entryBytesMax(), HeapBudgets.ofThisProcess().unpackedBytesMax())) {
                 CommandCodec.check(proposal.entry());
             }
         } catch (IOException e) {
@@ -310,7 +310,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
                 .orElse(LogFormat.READ_BY_ALL);
     }
 
-    /** Like {@link FormatRecorder#record}. */
+    /** Like {@link LogFormatRecorder#record}. */
     public void recordFormat() {
         running().ifPresent(raft -> raft.formatRecorder.record());
     }
@@ -333,7 +333,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     /** The view at the last mark; empty if there was none recently. */
-    public Optional<Groups> marked() {
+    public Optional<StateView> marked() {
         return running().flatMap(raft -> raft.stateMachine.marked().get());
     }
 
@@ -394,15 +394,15 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     /** The members that this node knows. */
-    public Configuration configuration() {
-        Configuration known = running().map(raft -> raft.division.members()).orElse(Configuration.NONE);
+    public ClusterConfiguration configuration() {
+        ClusterConfiguration known = running().map(raft -> raft.division.members()).orElse(ClusterConfiguration.NONE);
         // A node that waits to be added runs Ratis in a group of its own.
         boolean isWaiting = known.index() < 0 && settings.joinState() == RaftSettings.JoinState.JOINING;
-        return isWaiting ? Configuration.NONE : known;
+        return isWaiting ? ClusterConfiguration.NONE : known;
     }
 
     @Override
-    public List<WaitingNode> waiting() {
+    public List<JoiningNode> waiting() {
         return running()
                 .filter(raft -> leads())
                 .map(raft -> raft.waitingNodes.all())
@@ -411,7 +411,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     @Override
     public CompletableFuture<Long> change(
-            Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
+            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
         return ifRunning(raft -> raft.membership.change(from, to, why, progress), NotLeaderException::new);
     }
 

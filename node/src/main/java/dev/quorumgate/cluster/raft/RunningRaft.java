@@ -2,10 +2,10 @@ package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.FencingState;
 import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
-import dev.quorumgate.cluster.raft.apply.CommonFormat;
+import dev.quorumgate.cluster.raft.apply.ClusterLogFormat;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.PeerLink;
@@ -13,28 +13,28 @@ import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.members.LeadershipTransfer;
 import dev.quorumgate.cluster.raft.members.RatisMembership;
-import dev.quorumgate.cluster.raft.members.RemovalWatch;
-import dev.quorumgate.cluster.raft.members.WaitingNodes;
-import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.members.RemovalDetector;
+import dev.quorumgate.cluster.raft.members.JoiningNodes;
+import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.ratis.LogSyncTimes;
 import dev.quorumgate.cluster.raft.ratis.RatisProperties;
-import dev.quorumgate.cluster.raft.read.LeaderSearch;
+import dev.quorumgate.cluster.raft.read.LeaderLocator;
 import dev.quorumgate.cluster.raft.read.ReadBarrier;
 import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
 import dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
 import dev.quorumgate.cluster.raft.workaround.CommitIndexRequests;
-import dev.quorumgate.cluster.raft.workaround.ConnectionWatch;
+import dev.quorumgate.cluster.raft.workaround.ConnectionMonitor;
 import dev.quorumgate.cluster.raft.workaround.PeerAddresses;
 import dev.quorumgate.cluster.raft.write.EntryAppender;
-import dev.quorumgate.cluster.raft.write.FormatRecorder;
-import dev.quorumgate.cluster.raft.write.LeaderChecks;
-import dev.quorumgate.cluster.raft.write.Markers;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.cluster.raft.write.LogFormatRecorder;
+import dev.quorumgate.cluster.raft.write.AppendPreconditions;
+import dev.quorumgate.cluster.raft.write.BarrierAppender;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.folder.DataLayout;
 import java.io.Closeable;
 import java.io.IOException;
@@ -68,44 +68,44 @@ final class RunningRaft implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(RunningRaft.class);
 
     final GroupStateMachine stateMachine;
-    final Division division;
+    final RatisDivision division;
     final EntryAppender appender;
-    final Markers markers;
-    final FormatRecorder formatRecorder;
+    final BarrierAppender markers;
+    final LogFormatRecorder formatRecorder;
     final ReadIndexRounds rounds;
-    final LeaderSearch search;
+    final LeaderLocator search;
     final ReadBarrier barrier;
     final LeadershipTransfer leadership;
     final RatisMembership membership;
-    final WaitingNodes waitingNodes;
-    final RemovalWatch removal;
+    final JoiningNodes waitingNodes;
+    final RemovalDetector removal;
     final SnapshotRequests snapshots;
     final OutgoingSnapshotCheck outgoingSnapshot;
     final Housekeeping housekeeping;
     private final RaftServer server;
     private final PeerLink link;
-    private final OwnerThread connections = new OwnerThread("connection-watch");
+    private final SingleThreadExecutor connections = new SingleThreadExecutor("connection-watch");
 
     private RunningRaft(
-            RatisStart.Started started,
+            RatisStarter.Started started,
             UUID clusterId,
             RaftSettings settings,
             PeerLink link,
             WriteAdmission admission,
-            RemovalWatch removal)
+            RemovalDetector removal)
             throws IOException {
         this.link = link;
         this.removal = removal;
         this.server = started.server();
         this.stateMachine = started.stateMachine();
-        this.division = new Division(server, RaftGroupId.valueOf(clusterId));
-        CommonFormat format = stateMachine.commonFormat();
-        LeaderChecks checks = new LeaderChecks(division, format, admission, settings.entryBytesMax());
+        this.division = new RatisDivision(server, RaftGroupId.valueOf(clusterId));
+        ClusterLogFormat format = stateMachine.commonFormat();
+        AppendPreconditions checks = new AppendPreconditions(division, format, admission, settings.entryBytesMax());
         this.appender = new EntryAppender(division, checks::refusal, stateMachine.results(), format::sharesEntries);
-        this.markers = new Markers(division);
-        this.formatRecorder = new FormatRecorder(format, markers);
+        this.markers = new BarrierAppender(division);
+        this.formatRecorder = new LogFormatRecorder(format, markers);
         this.rounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
-        this.search = new LeaderSearch(division, rounds, link);
+        this.search = new LeaderLocator(division, rounds, link);
         this.barrier = new ReadBarrier(
                 search,
                 stateMachine.applied(),
@@ -114,7 +114,7 @@ final class RunningRaft implements Closeable {
                 settings.scrapeTimeout());
         this.leadership = new LeadershipTransfer(server, division, started.voting());
         this.membership = new RatisMembership(server, division, link, markers);
-        this.waitingNodes = new WaitingNodes(clusterId.toString(), division::members, System::nanoTime);
+        this.waitingNodes = new JoiningNodes(clusterId.toString(), division::members, System::nanoTime);
 
         this.snapshots =
                 new SnapshotRequests(division, stateMachine.snapshotWriter(), stateMachine.checkpoints(), settings);
@@ -122,7 +122,7 @@ final class RunningRaft implements Closeable {
         stateMachine.afterEachEntry(snapshots::entryApplied);
         this.housekeeping =
                 new Housekeeping(division, stateMachine, snapshots, settings, removal, membership, leadership);
-        ConnectionWatch watch = new ConnectionWatch(
+        ConnectionMonitor watch = new ConnectionMonitor(
                 () -> division.othersWithSilence(settings.electionTimeout()),
                 member -> link.canConnect(member.raftAddress(), CONNECT_TIMEOUT),
                 division::reconnect,
@@ -147,11 +147,11 @@ final class RunningRaft implements Closeable {
             Clock clock,
             NodeFaults faults,
             WriteAdmission admission,
-            Consumer<Groups> afterUnloading,
-            Supplier<Participation> participation)
+            Consumer<StateView> afterUnloading,
+            Supplier<FencingState> participation)
             throws IOException {
-        RemovalWatch removal = new RemovalWatch(clusterId.toString(), settings, link, faults);
-        RatisStart.Started started = RatisStart.start(
+        RemovalDetector removal = new RemovalDetector(clusterId.toString(), settings, link, faults);
+        RatisStarter.Started started = RatisStarter.start(
                 clusterId,
                 settings,
                 () -> new GroupStateMachine(clusterId, settings, clock, removal, admission, afterUnloading),

@@ -10,12 +10,12 @@ import java.util.Optional;
  * @param skipped what a recovery would leave out, in the order of the log
  * @param remaining the error at which a recovered cluster would stop again, whatever its clients send
  */
-public record ApplyFaults(List<Skipped> skipped, Optional<String> remaining) {
+public record ApplyFaults(List<SkippedCommand> skipped, Optional<String> remaining) {
     static final ApplyFaults NONE = new ApplyFaults(List.of(), Optional.empty());
 
     public ApplyFaults {
         skipped = skipped.stream()
-                .sorted(Comparator.comparingLong(Skipped::index))
+                .sorted(Comparator.comparingLong(SkippedCommand::index))
                 .toList();
     }
 

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.recovery;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.ExpiryClock;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.backup.DamagedBackupException;
@@ -31,7 +31,7 @@ public final class BackupFile {
         /** Returns the hash that {@code quorumgate verify} and {@code Quorumgate-State-Hash} also have. */
         public long hash() {
             BackupManifest.Position at = manifest.position();
-            return new Groups.Position(at.index(), at.sequence(), at.timeNanos(), at.stateHash()).comparableHash();
+            return new StateView.Position(at.index(), at.sequence(), at.timeNanos(), at.stateHash()).comparableHash();
         }
     }
 
@@ -97,7 +97,7 @@ public final class BackupFile {
 
     /** Compares the content of a store with the manifest of the backup. */
     static void requireAsPromised(BackupManifest manifest, GroupStore.Content content) throws CorruptStoreException {
-        Groups groups = content.groups();
+        StateView groups = content.groups();
         requireEqual("term", manifest.position().term(), content.appliedTerm());
         requireEqual("index", manifest.position().index(), groups.position().appliedIndex());
         requireEqual(

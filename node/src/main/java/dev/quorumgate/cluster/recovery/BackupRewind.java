@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.backup.BackupWriter;
@@ -40,7 +40,7 @@ public final class BackupRewind {
 
     /** Reads the file twice, because the state hash precedes the records from which it is computed. */
     public void writeTo(OutputStream out) throws IOException {
-        Groups.Position position;
+        StateView.Position position;
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             position = StoreLoader.rehash("the store in '" + file + "'", manifest.clusterId(), rewound(reader, 0));
         }

@@ -1,10 +1,10 @@
 package dev.quorumgate.cluster.recovery;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
-import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.storage.folder.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,11 +26,11 @@ import java.util.OptionalLong;
  */
 public record FolderSummary(
         Path folder,
-        DataFolder.Identity identity,
+        DataDirectory.Identity identity,
         OptionalLong term,
         OptionalLong snapshotIndex,
         LogPosition last,
-        Configuration configuration,
+        ClusterConfiguration configuration,
         Contents contents,
         List<String> damage,
         ApplyFaults faults) {
@@ -46,10 +46,10 @@ public record FolderSummary(
     public record Contents(long groups, long series, long hash) {
         /** Returns the number of pushed series, as users see it. */
         public long pushedSeries() {
-            return Groups.pushedSeries(series, groups);
+            return StateView.pushedSeries(series, groups);
         }
 
-        static Contents of(Groups groups) {
+        static Contents of(StateView groups) {
             return new Contents(
                     groups.byKey().size(),
                     groups.seriesCount(),
@@ -58,17 +58,17 @@ public record FolderSummary(
     }
 
     /** Reads a folder that no process uses. */
-    static FolderSummary of(Path folder, DataFolder.Identity identity) throws IOException {
-        OfflineRaft raft = OfflineRaft.in(folder, identity.clusterId());
+    static FolderSummary of(Path folder, DataDirectory.Identity identity) throws IOException {
+        OfflineRaftStorage raft = OfflineRaftStorage.in(folder, identity.clusterId());
         OptionalLong snapshotIndex = raft.snapshots().stream()
                 .mapToLong(snapshot -> snapshot.at().index())
                 .findFirst();
         OptionalLong term = raft.term();
-        Replay replay = Replay.storable(raft, identity.clusterId());
+        LogReplay replay = LogReplay.storable(raft, identity.clusterId());
         List<String> damage = new ArrayList<>(missing(identity, term, replay.last()));
         long proven = raft.lastProven(identity.id());
         if (replay.last().index() < proven && replay.damage().isEmpty()) {
-            damage.add(OfflineRaft.endMissing(replay.last().index(), proven));
+            damage.add(OfflineRaftStorage.endMissing(replay.last().index(), proven));
         }
         damage.addAll(replay.damage());
         return new FolderSummary(
@@ -84,13 +84,13 @@ public record FolderSummary(
     }
 
     /** Returns why the folder may lack votes or data of its node. */
-    private static List<String> missing(DataFolder.Identity identity, OptionalLong term, LogPosition last) {
+    private static List<String> missing(DataDirectory.Identity identity, OptionalLong term, LogPosition last) {
         List<String> missing = new ArrayList<>();
         if (!identity.founded()) {
             missing.add(
                     "its node never participated in the cluster with this directory, so the directory has no earlier votes or data");
         }
-        if (identity.state() == DataFolder.Identity.State.REMOVED) {
+        if (identity.state() == DataDirectory.Identity.State.REMOVED) {
             missing.add("its node was removed from the cluster");
         }
         if (term.isEmpty()) {

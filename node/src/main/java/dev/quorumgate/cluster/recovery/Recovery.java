@@ -2,8 +2,8 @@ package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
@@ -40,7 +40,7 @@ public final class Recovery {
 
     /** Selects how the new folder is restored, which also determines the members of the new cluster. */
     public interface Restoring {
-        Restore of(Path file, Path storage) throws IOException;
+        BackupRestorer of(Path file, Path storage) throws IOException;
     }
 
     /**
@@ -49,7 +49,7 @@ public final class Recovery {
      * @param file the backup file, from which further members can be restored
      * @param copy the old folder, unchanged
      */
-    public record Done(Path file, Path copy, Restore restore) {}
+    public record Done(Path file, Path copy, BackupRestorer restore) {}
 
     /** Returns the folder that will be replaced. */
     public Path folder() {
@@ -88,7 +88,7 @@ public final class Recovery {
      */
     public Done apply(Restoring restoring) throws IOException {
         requirePossible();
-        Restore restore;
+        BackupRestorer restore;
         try {
             writeBackup();
             restore = restoring.of(file(), folder());
@@ -108,11 +108,11 @@ public final class Recovery {
     private void writeBackup() throws IOException {
         FolderSummary best = plan.best();
         String clusterId = best.identity().clusterId();
-        OfflineRaft raft = OfflineRaft.in(folder(), clusterId);
+        OfflineRaftStorage raft = OfflineRaftStorage.in(folder(), clusterId);
         Path checkpoint = folder().resolve("recovering");
         Path unfinished = exchange.beside(".recovered.qgb.part");
         WorkingCopy.delete(checkpoint);
-        Replay replay = plan.best().faults().isEmpty() ? Replay.of(raft, clusterId) : Replay.storable(raft, clusterId);
+        LogReplay replay = plan.best().faults().isEmpty() ? LogReplay.of(raft, clusterId) : LogReplay.storable(raft, clusterId);
         try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
             requireAsPlanned(replay);
             replay.checkpoint(checkpoint);
@@ -132,7 +132,7 @@ public final class Recovery {
         }
     }
 
-    private void requireAsPlanned(Replay replay) throws IOException {
+    private void requireAsPlanned(LogReplay replay) throws IOException {
         if (!replay.last().equals(plan.last())
                 || !FolderSummary.Contents.of(replay.groups())
                         .equals(plan.best().contents())) {
@@ -140,8 +140,8 @@ public final class Recovery {
         }
     }
 
-    private BackupManifest manifest(Replay replay, ReadOnlyStore.About about) {
-        Groups.Position position = replay.groups().position();
+    private BackupManifest manifest(LogReplay replay, ReadOnlyStore.About about) {
+        StateView.Position position = replay.groups().position();
         return new BackupManifest(
                 about.clusterId(),
                 plan.best().identity().node(),

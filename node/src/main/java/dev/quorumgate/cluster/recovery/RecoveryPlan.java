@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.QuorumSafety;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 public record RecoveryPlan(
         List<FolderSummary> surveys,
         FolderSummary best,
-        Configuration configuration,
+        ClusterConfiguration configuration,
         List<Member> intact,
         List<Member> missing) {
     /** Creates a plan for one or more folders, each of another node. */
@@ -35,12 +35,12 @@ public record RecoveryPlan(
                         .thenComparing(survey -> survey.faults().skipped().size(), Comparator.reverseOrder())
                         .thenComparing(survey -> survey.identity().node(), Comparator.reverseOrder()))
                 .orElseThrow(() -> new RefusedForSafetyException("no data directory was given"));
-        Configuration configuration = best.damage().isEmpty()
+        ClusterConfiguration configuration = best.damage().isEmpty()
                 ? best.configuration() // the others may have one that a leader could not commit
                 : surveys.stream()
                         .map(FolderSummary::configuration)
-                        .max(Comparator.comparingLong(Configuration::index))
-                        .orElse(Configuration.NONE);
+                        .max(Comparator.comparingLong(ClusterConfiguration::index))
+                        .orElse(ClusterConfiguration.NONE);
         Set<NodeId> healthy = surveys.stream()
                 .filter(survey -> survey.damage().isEmpty())
                 .map(survey -> survey.identity().id())

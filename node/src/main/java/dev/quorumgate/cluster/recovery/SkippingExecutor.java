@@ -1,10 +1,10 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.cluster.raft.logfile.PartialEntry;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.OutcomeCodec;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import java.io.IOException;
@@ -22,14 +22,14 @@ import java.util.function.BiFunction;
  * attempt has no effect, and further attempts can find the command by bisection. For one thread.
  */
 final class SkippingExecutor {
-    private final BiFunction<Groups, Batch, Transition> stateMachine;
+    private final BiFunction<StateView, Batch, StateTransition> stateMachine;
     private final Check check;
-    private final List<Skipped> skipped = new ArrayList<>();
+    private final List<SkippedCommand> skipped = new ArrayList<>();
 
     /** A further condition for the result of an entry. */
     interface Check {
         /** Throws {@link CorruptStoreException} or an unchecked exception if the view is at fault. */
-        void accept(Groups view) throws IOException;
+        void accept(StateView view) throws IOException;
     }
 
     /** An attempt has failed because of a bug, which is the cause. */
@@ -45,7 +45,7 @@ final class SkippingExecutor {
         }
     }
 
-    SkippingExecutor(BiFunction<Groups, Batch, Transition> stateMachine, Check check) {
+    SkippingExecutor(BiFunction<StateView, Batch, StateTransition> stateMachine, Check check) {
         this.stateMachine = stateMachine;
         this.check = check;
     }
@@ -55,7 +55,7 @@ final class SkippingExecutor {
      *
      * @throws IOException if an entry fails whatever is skipped, or the disk fails
      */
-    Groups apply(Groups view, List<Batch> entries) throws IOException {
+    StateView apply(StateView view, List<Batch> entries) throws IOException {
         if (entries.isEmpty()) {
             return view;
         }
@@ -70,12 +70,12 @@ final class SkippingExecutor {
     }
 
     /** Adds a command that was left out before its entry came here. */
-    void add(Skipped command) {
+    void add(SkippedCommand command) {
         skipped.add(command);
     }
 
     /** Returns the skipped commands. If there are any, it also tries the work that a leader would begin with. */
-    ApplyFaults faults(Groups last, Instant now) throws IOException {
+    ApplyFaults faults(StateView last, Instant now) throws IOException {
         if (skipped.isEmpty()) {
             return ApplyFaults.NONE;
         }
@@ -86,13 +86,13 @@ final class SkippingExecutor {
         return new ApplyFaults(skipped, faultOf(last, next).map(Throwable::toString));
     }
 
-    private Groups applyInPart(Groups view, Batch entry) throws IOException {
+    private StateView applyInPart(StateView view, Batch entry) throws IOException {
         Batch rest = entry;
         Optional<Throwable> withoutCommands = faultOf(view, firstCommands(entry, 0));
         if (withoutCommands.isPresent()) {
             // Each entry drops old trash and idempotency keys. They do not age while the time stands still.
             rest = changed(entry, view.position().timeNanos(), entry.commands());
-            skipped.add(Skipped.of(entry, Skipped.ENTRY_TIME, withoutCommands.get()));
+            skipped.add(SkippedCommand.of(entry, SkippedCommand.ENTRY_TIME, withoutCommands.get()));
         }
         int unusedNumbers = 0;
         while (true) {
@@ -108,7 +108,7 @@ final class SkippingExecutor {
                 }
                 List<Command> commands = new ArrayList<>(rest.commands());
                 Command failed = commands.set(count - 1, PartialEntry.NO_COMMAND);
-                skipped.add(Skipped.of(
+                skipped.add(SkippedCommand.of(
                         entry, failed, faultOf(view, firstCommands(rest, count)).orElse(e.fault())));
                 unusedNumbers += furtherSequenceNumbers(failed);
                 rest = changed(rest, rest.proposedAtNanos(), commands);
@@ -116,7 +116,7 @@ final class SkippingExecutor {
         }
     }
 
-    private int fewestFailingCommands(Groups view, Batch entry) throws IOException {
+    private int fewestFailingCommands(StateView view, Batch entry) throws IOException {
         int low = 0;
         int high = entry.commands().size();
         while (low < high) {
@@ -131,7 +131,7 @@ final class SkippingExecutor {
     }
 
     /** Later entries name deletions and views by their sequence numbers, so these must not shift. */
-    private Groups useSequenceNumbers(Groups view, Batch entry, int count) throws BugException, IOException {
+    private StateView useSequenceNumbers(StateView view, Batch entry, int count) throws BugException, IOException {
         Batch filler = new Batch(
                 entry.index(),
                 entry.proposedAtNanos(),
@@ -151,7 +151,7 @@ final class SkippingExecutor {
         return inner instanceof Command.Restore restore ? restore.keys().size() : 0;
     }
 
-    private Optional<Throwable> faultOf(Groups view, Batch entry) throws IOException {
+    private Optional<Throwable> faultOf(StateView view, Batch entry) throws IOException {
         try {
             attempt(view, List.of(entry));
             return Optional.empty();
@@ -161,11 +161,11 @@ final class SkippingExecutor {
     }
 
     /** A lack of memory or a missing class is no fault of a command, so these errors end the recovery. */
-    private Groups attempt(Groups view, List<Batch> entries) throws BugException, IOException {
+    private StateView attempt(StateView view, List<Batch> entries) throws BugException, IOException {
         try {
-            Groups next = view;
+            StateView next = view;
             for (Batch entry : entries) {
-                Transition step = stateMachine.apply(next, entry);
+                StateTransition step = stateMachine.apply(next, entry);
                 OutcomeCodec.encode(step.outcomes()); // a node also stops if this fails
                 next = step.next();
             }

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.reports;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.folder.NodeId;
@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public record LocalState(
         NodeId self,
-        Configuration members,
+        ClusterConfiguration members,
         Optional<NodeId> leader,
         long leaderTerm,
         boolean isDrained,

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.reports;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
@@ -73,7 +73,7 @@ public final class MemberReports {
     }
 
     /** Returns a row for each member except this node. */
-    public synchronized List<MemberStatus> snapshot(Configuration members, NodeId self) {
+    public synchronized List<MemberStatus> snapshot(ClusterConfiguration members, NodeId self) {
         return members.all().stream()
                 .filter(member -> !member.id().equals(self))
                 .map(member -> status(member, members.isVoter(member.id())))
@@ -84,7 +84,7 @@ public final class MemberReports {
         return nanos.getAsLong();
     }
 
-    synchronized void keepOnly(Configuration members) {
+    synchronized void keepOnly(ClusterConfiguration members) {
         rows.keySet().removeIf(id -> !members.has(id));
     }
 

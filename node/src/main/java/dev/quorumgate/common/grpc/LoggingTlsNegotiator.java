@@ -1,6 +1,6 @@
 package dev.quorumgate.common.grpc;
 
-import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
@@ -19,9 +19,9 @@ final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolN
     static final String PORT = "admin port";
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
-    private final TlsRefusals refusals;
+    private final HandshakeFailureLogger refusals;
 
-    LoggingTlsNegotiator(SslContext context, TlsRefusals refusals) {
+    LoggingTlsNegotiator(SslContext context, HandshakeFailureLogger refusals) {
         this.tls = InternalProtocolNegotiators.serverTls(context);
         this.refusals = refusals;
     }

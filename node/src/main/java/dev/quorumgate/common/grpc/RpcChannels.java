@@ -1,7 +1,7 @@
 package dev.quorumgate.common.grpc;
 
 import dev.quorumgate.common.tls.MutualTls;
-import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
@@ -26,7 +26,7 @@ public final class RpcChannels implements Closeable {
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
 
     private final Optional<SslContext> tls;
-    private final TlsRefusals refusals = new TlsRefusals();
+    private final HandshakeFailureLogger refusals = new HandshakeFailureLogger();
     private final Map<String, Line> lines = new ConcurrentHashMap<>();
     private final Map<String, Line> writeLines = new ConcurrentHashMap<>();
 
@@ -74,7 +74,7 @@ public final class RpcChannels implements Closeable {
 
     private Line line(String address) {
         // without it, the operating system would go on sending after the connection is closed
-        ManagedChannel channel = builder(MemberNames.target(address), tls)
+        ManagedChannel channel = builder(MemberNameResolver.target(address), tls)
                 .withOption(ChannelOption.SO_LINGER, 0)
                 .build();
         return new Line(channel, ClientInterceptors.intercept(channel, new TlsFailureLogger(address, refusals)));
@@ -105,8 +105,8 @@ public final class RpcChannels implements Closeable {
     public static ManagedChannel open(String address, Optional<MutualTls> tls) {
         // Only gRPC's own resolver supports proxies, but it rejects names with an underscore, as in Docker Swarm.
         String target = address.matches("[\\w.-]*_[\\w.-]*:\\d{1,5}")
-                ? MemberNames.target(address)
-                : "dns:///" + MemberNames.escape(address);
+                ? MemberNameResolver.target(address)
+                : "dns:///" + MemberNameResolver.escape(address);
         return builder(target, tls.map(SslContexts::client)).build();
     }
 

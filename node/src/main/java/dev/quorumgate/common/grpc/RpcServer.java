@@ -1,6 +1,6 @@
 package dev.quorumgate.common.grpc;
 
-import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -58,8 +58,8 @@ public final class RpcServer implements Closeable {
     }
 
     private static void secure(NettyServerBuilder builder, RpcTls tls) {
-        TlsRefusals refusals = new TlsRefusals();
-        ServiceAccess access = new ServiceAccess(tls, refusals);
+        HandshakeFailureLogger refusals = new HandshakeFailureLogger();
+        ServiceAuthorizer access = new ServiceAuthorizer(tls, refusals);
         builder.protocolNegotiator(new LoggingTlsNegotiator(SslContexts.server(tls), refusals))
                 .addTransportFilter(access.perConnection())
                 .intercept(access.perCall());

@@ -1,7 +1,7 @@
 package dev.quorumgate.common.grpc;
 
 import dev.quorumgate.common.tls.MutualTls;
-import dev.quorumgate.common.tls.PeerTrust;
+import dev.quorumgate.common.tls.PeerTrustManager;
 
 /**
  * The TLS configuration of the admin port. Members and operators may use different authorities; the port shows the
@@ -12,7 +12,7 @@ import dev.quorumgate.common.tls.PeerTrust;
  */
 public record RpcTls(MutualTls members, MutualTls operators) {
     /** For the server side: accepts members and operators. */
-    PeerTrust anybody() {
+    PeerTrustManager anybody() {
         return operators.trust().or(members.trust()).withOperators();
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.common.grpc;
 
-import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,9 +14,9 @@ import io.grpc.Status;
 /** Logs calls that fail because of certificates. For the callers they look like any other failure. */
 final class TlsFailureLogger implements ClientInterceptor {
     private final String address;
-    private final TlsRefusals refusals;
+    private final HandshakeFailureLogger refusals;
 
-    TlsFailureLogger(String address, TlsRefusals refusals) {
+    TlsFailureLogger(String address, HandshakeFailureLogger refusals) {
         this.address = address;
         this.refusals = refusals;
     }

@@ -27,7 +27,7 @@ public final class FileWatcher {
 
     /** Watches files until the next reload. Call it before they are read, so that no change in between is missed. */
     public void watch(Collection<Path> files) {
-        files.forEach(file -> read.put(file, SmallFile.fingerprint(file)));
+        files.forEach(file -> read.put(file, BoundedFileReader.fingerprint(file)));
     }
 
     /** Reloads at this time, even if no file has changed by then. */
@@ -38,7 +38,7 @@ public final class FileWatcher {
     /** Compares the files with what they were at the last look, and reloads them if necessary. */
     public void check() {
         Map<Path, String> now = new HashMap<>(read);
-        now.replaceAll((file, before) -> SmallFile.fingerprint(file));
+        now.replaceAll((file, before) -> BoundedFileReader.fingerprint(file));
         if (!now.equals(seen)) {
             seen = now;
         } else if (!now.equals(read) || Instant.now().isAfter(reloadAt)) {

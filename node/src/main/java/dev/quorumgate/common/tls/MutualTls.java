@@ -12,7 +12,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * @param keys its certificate
  * @param trust which certificates it accepts
  */
-public record MutualTls(X509ExtendedKeyManager keys, PeerTrust trust) {
+public record MutualTls(X509ExtendedKeyManager keys, PeerTrustManager trust) {
     /**
      * For a short-lived client.
      *
@@ -26,8 +26,8 @@ public record MutualTls(X509ExtendedKeyManager keys, PeerTrust trust) {
             Pair files = certificate.get();
             keys = PemFiles.credentials(files.certificate(), files.key()).keyManager();
         }
-        PeerTrust.AuthorityFile file = PeerTrust.AuthorityFile.read(authorities);
-        return new MutualTls(keys, PeerTrust.in(() -> file));
+        PeerTrustManager.AuthorityFile file = PeerTrustManager.AuthorityFile.read(authorities);
+        return new MutualTls(keys, PeerTrustManager.in(() -> file));
     }
 
     /** PEM files of a certificate and its key. */

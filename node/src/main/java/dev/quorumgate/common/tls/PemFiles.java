@@ -46,7 +46,7 @@ public record PemFiles(Path certificate, Path key, Path authorities) {
 
     private static <T> T read(Path file, Reading<T> reading) throws IOException {
         try {
-            return reading.read(SmallFile.text(file));
+            return reading.read(BoundedFileReader.text(file));
         } catch (InvalidPemException e) {
             throw new IOException("file '" + file + "' " + e.getMessage(), e);
         }

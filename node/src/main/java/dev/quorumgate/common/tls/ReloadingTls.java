@@ -1,7 +1,7 @@
 package dev.quorumgate.common.tls;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,12 +29,12 @@ public final class ReloadingTls implements Closeable {
 
     private final PemFiles files;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-    private final MutualTls managers = new MutualTls(keys, PeerTrust.in(() -> this.authorities));
+    private final MutualTls managers = new MutualTls(keys, PeerTrustManager.in(() -> this.authorities));
     private final FileWatcher watcher = new FileWatcher(this::reload);
-    private final OwnerThread thread = new OwnerThread("certificates");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("certificates");
 
-    private volatile Supplier<TrustPath> path;
-    private volatile PeerTrust.AuthorityFile authorities;
+    private volatile Supplier<CertificateChain> path;
+    private volatile PeerTrustManager.AuthorityFile authorities;
     private volatile Optional<String> problem = Optional.empty();
 
     private ReloadingTls(PemFiles files) throws IOException {
@@ -57,7 +57,7 @@ public final class ReloadingTls implements Closeable {
 
     /** A certificate that was issued a moment ago is not valid yet if the CA's clock is ahead. */
     private static void awaitValidity(PemFiles files) throws IOException {
-        Instant start = TrustPath.of(
+        Instant start = CertificateChain.of(
                         PemFiles.certificates(files.certificate()), PemFiles.certificates(files.authorities()))
                 .start();
         Duration wait = Duration.between(Instant.now(), start);
@@ -113,7 +113,7 @@ public final class ReloadingTls implements Closeable {
             problem = Optional.empty();
             logger.atInfo()
                     .addKeyValue("file", files.certificate())
-                    .addKeyValue("subject", CertificateText.name(certificate()))
+                    .addKeyValue("subject", CertificateErrors.name(certificate()))
                     .addKeyValue("ends", expiry())
                     .log("certificate and CAs reloaded");
             warnOfItsEnd();
@@ -127,16 +127,16 @@ public final class ReloadingTls implements Closeable {
     private void read() throws IOException {
         watcher.watch(List.of(files.certificate(), files.key(), files.authorities()));
         Credentials credentials = PemFiles.credentials(files.certificate(), files.key());
-        PeerTrust.AuthorityFile trusted = PeerTrust.AuthorityFile.read(files.authorities());
+        PeerTrustManager.AuthorityFile trusted = PeerTrustManager.AuthorityFile.read(files.authorities());
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
-        Supplier<TrustPath> next = () ->
-                TrustPath.of(credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
+        Supplier<CertificateChain> next = () ->
+                CertificateChain.of(credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
         Instant start = next.get().start();
         if (start.isAfter(Instant.now())) {
             watcher.reloadAt(start);
         }
         try {
-            PeerTrust others = PeerTrust.in(() -> trusted);
+            PeerTrustManager others = PeerTrustManager.in(() -> trusted);
             others.checkServerTrusted(chain, "UNKNOWN");
             others.checkClientTrusted(chain, "UNKNOWN");
         } catch (CertificateException e) {
@@ -150,7 +150,7 @@ public final class ReloadingTls implements Closeable {
 
     private void warnOfItsEnd() {
         Instant end = expiry();
-        String subject = CertificateText.name(path.get().firstToExpire());
+        String subject = CertificateErrors.name(path.get().firstToExpire());
         Duration left = Duration.between(Instant.now(), end);
         if (left.isNegative()) {
             logger.error(

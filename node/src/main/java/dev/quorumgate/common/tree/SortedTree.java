@@ -196,7 +196,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
      * The time depends on the number of changes if this tree was made from the other one.
      */
     public void visitDifferences(SortedTree<K, V> before, Differing<? super K, ? super V> visitor) {
-        new Differences<>(order, before.root, root, visitor).visit();
+        new TreeDiff<>(order, before.root, root, visitor).visit();
     }
 
     /** Returns the leaves in ascending order of keys. */

@@ -1,6 +1,6 @@
 package dev.quorumgate.common.yaml;
 
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.text.ValidationErrors;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class YamlFile {
     private YamlFile() {}
 
     /** The mapping at the top of the file. Empty if the file is empty, or if it has something else, which is a mistake. */
-    public static Optional<Section> root(String text, Path file, String exampleKey, Problems<Place> problems) {
+    public static Optional<YamlMapping> root(String text, Path file, String exampleKey, ValidationErrors<SourcePosition> problems) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(NESTING_MAX);
         try {
@@ -34,19 +34,19 @@ public final class YamlFile {
                 return Optional.empty();
             }
             if (node instanceof MappingNode mapping) {
-                return Optional.of(new Section(file, mapping, problems));
+                return Optional.of(new YamlMapping(file, mapping, problems));
             }
-            problems.add(Place.of(file, node.getStartMark()), "expected a mapping, such as '" + exampleKey + ":'");
+            problems.add(SourcePosition.of(file, node.getStartMark()), "expected a mapping, such as '" + exampleKey + ":'");
         } catch (MarkedYAMLException e) {
             problems.add(
-                    e.getProblemMark() == null ? Place.beginOf(file) : Place.of(file, e.getProblemMark()),
+                    e.getProblemMark() == null ? SourcePosition.beginOf(file) : SourcePosition.of(file, e.getProblemMark()),
                     "this is not valid YAML: " + reason(e));
         } catch (ReaderException e) {
             problems.add(
                     placeOf(text, e.getPosition(), file),
                     "this is not valid YAML: the character U+%04X is not allowed".formatted(e.getCodePoint()));
         } catch (YAMLException e) {
-            problems.add(Place.beginOf(file), "this is not valid YAML: it is too large or nested too deeply");
+            problems.add(SourcePosition.beginOf(file), "this is not valid YAML: it is too large or nested too deeply");
         }
         return Optional.empty();
     }
@@ -71,9 +71,9 @@ public final class YamlFile {
                 : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // it may quote one character
     }
 
-    private static Place placeOf(String text, int position, Path file) {
+    private static SourcePosition placeOf(String text, int position, Path file) {
         String before = text.substring(0, Math.min(text.length(), position));
         int line = (int) before.chars().filter(each -> each == '\n').count();
-        return new Place(file, line + 1, before.length() - before.lastIndexOf('\n'));
+        return new SourcePosition(file, line + 1, before.length() - before.lastIndexOf('\n'));
     }
 }

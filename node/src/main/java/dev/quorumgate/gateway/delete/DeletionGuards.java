@@ -1,16 +1,16 @@
 package dev.quorumgate.gateway.delete;
 
 import dev.quorumgate.gateway.audit.AuditLog;
-import dev.quorumgate.gateway.query.Search;
-import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.query.SearchQuery;
+import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,14 +24,14 @@ final class DeletionGuards {
     }
 
     /** Returns the part of a view that the client may delete and restore. */
-    static Groups deletable(Client client, Groups view, String action) {
+    static StateView deletable(Client client, StateView view, String action) {
         Permissions rights = client.permissions(view);
         refuseAndAudit(
                 client,
-                rights.denialForAny(Right.DELETE),
+                rights.denialForAny(Permission.DELETE),
                 action,
                 client.request().query());
-        return view.permitted(rights, Right.DELETE);
+        return view.permitted(rights, Permission.DELETE);
     }
 
     /** No command reaches the log without the right, so the denial is audited here. */
@@ -39,7 +39,7 @@ final class DeletionGuards {
         if (denial.isPresent()) {
             AuditLog.write(client.actor(), new AuditLog.Action(action, detail), AuditLog.DENIED, 0);
         }
-        Access.refuse(denial);
+        AccessControl.refuse(denial);
     }
 
     /** Refuses to delete everything by mistake. */
@@ -56,7 +56,7 @@ final class DeletionGuards {
     void requireConfirmed(Client client, GroupDeletion request) {
         if (selectsAnyJob(request) && !mayDeleteAll(client)) {
             throw new RequestException(
-                            Reason.FORBIDDEN,
+                            RefusalReason.FORBIDDEN,
                             "the matchers " + request.search().selector() + " select groups of any job, and deleting "
                                     + "them needs a node with --web.enable-admin-api; dry_run=true is allowed")
                     .with("parameter", GroupDeletion.ALL);
@@ -68,23 +68,23 @@ final class DeletionGuards {
         }
     }
 
-    void refuseWipeBySearch(Client client, Groups deletable, Search search, List<Group> found) {
+    void refuseWipeBySearch(Client client, StateView deletable, SearchQuery search, List<Group> found) {
         if (!mayDeleteAll(client) && search.amountsToWipe(found, deletable)) {
             throw new RequestException(
-                    Reason.FORBIDDEN,
+                    RefusalReason.FORBIDDEN,
                     "the search finds all groups, and deleting them needs a node with --web.enable-admin-api");
         }
     }
 
     /** A count that is wrong or 0 deletes nothing and leaves no trace. So its answer must not depend on groups that the client may not scrape. */
-    static void requireSight(Client client, Groups deletable, GroupDeletion request) {
+    static void requireSight(Client client, StateView deletable, GroupDeletion request) {
         OptionalLong expected = request.expectedCount();
         if (expected.isEmpty() || !hidesAny(client.permissions(deletable), deletable)) {
             return;
         }
         if (expected.getAsLong() == 0 || request.find(deletable).size() != expected.getAsLong()) {
             throw new RequestException(
-                    Reason.UNEXPECTED_COUNT,
+                    RefusalReason.UNEXPECTED_COUNT,
                     "the expected count is 0, or a different number of groups matches; nothing was deleted");
         }
     }
@@ -97,7 +97,7 @@ final class DeletionGuards {
 
     static RequestException unexpectedCount(long matching, String noun) {
         return new RequestException(
-                        Reason.UNEXPECTED_COUNT,
+                        RefusalReason.UNEXPECTED_COUNT,
                         matching + " " + noun + " match, which is not the expected count; nothing was deleted")
                 .with("matching", matching);
     }
@@ -110,8 +110,8 @@ final class DeletionGuards {
         return !request.hasWords() && request.search().selector().choosesAnyJob();
     }
 
-    static boolean hidesAny(Permissions rights, Groups view) {
-        return !rights.mayAll(Right.SCRAPE)
-                && view.byKey().filter(key -> !rights.may(Right.SCRAPE, key)).size() > 0;
+    static boolean hidesAny(Permissions rights, StateView view) {
+        return !rights.mayAll(Permission.SCRAPE)
+                && view.byKey().filter(key -> !rights.may(Permission.SCRAPE, key)).size() > 0;
     }
 }

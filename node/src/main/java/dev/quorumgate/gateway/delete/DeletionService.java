@@ -1,9 +1,9 @@
 package dev.quorumgate.gateway.delete;
 
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.SeriesQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
-import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.request.RequestException;
@@ -13,13 +13,13 @@ import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
@@ -93,25 +93,25 @@ public final class DeletionService {
         }
     }
 
-    public Preview previewGroups(Client client, Groups view, GroupDeletion request) {
+    public Preview previewGroups(Client client, StateView view, GroupDeletion request) {
         check(client, request, /* isDryRun= */ true);
         Permissions rights = client.permissions(view);
-        Groups deletable = Access.permitted(rights, view, Right.DELETE);
-        Groups visible = Access.permitted(rights, deletable, Right.SCRAPE);
+        StateView deletable = AccessControl.permitted(rights, view, Permission.DELETE);
+        StateView visible = AccessControl.permitted(rights, deletable, Permission.SCRAPE);
         boolean isPartial = visible.byKey().size() < deletable.byKey().size();
         return new Preview(findGroups(visible, request), isPartial);
     }
 
-    public CompletableFuture<Outcome.Accepted> deleteGroups(Client client, Groups view, GroupDeletion request) {
+    public CompletableFuture<Outcome.Accepted> deleteGroups(Client client, StateView view, GroupDeletion request) {
         check(client, request, /* isDryRun= */ false);
-        Groups deletable = DeletionGuards.deletable(client, view, "delete");
+        StateView deletable = DeletionGuards.deletable(client, view, "delete");
         DeletionGuards.requireSight(client, deletable, request);
         List<Group> found = findGroups(deletable, request);
         guards.refuseWipeBySearch(client, deletable, request.search(), found);
         return delete(client, request.command(view, found));
     }
 
-    private static List<Group> findGroups(Groups view, GroupDeletion request) {
+    private static List<Group> findGroups(StateView view, GroupDeletion request) {
         List<Group> found = request.find(view);
         DeletionGuards.requireCount(request.expectedCount(), found.size(), "groups");
         return found;
@@ -129,14 +129,14 @@ public final class DeletionService {
         });
     }
 
-    public Retirement.Preview previewRetirement(Client client, Groups view, Retirement request) {
+    public Retirement.Preview previewRetirement(Client client, StateView view, Retirement request) {
         Permissions rights = client.permissions(view);
-        Groups deletable = Access.permitted(rights, view, Right.DELETE);
-        Access.refuse(rights.denialForAny(Right.SCRAPE));
+        StateView deletable = AccessControl.permitted(rights, view, Permission.DELETE);
+        AccessControl.refuse(rights.denialForAny(Permission.SCRAPE));
         RetiredKeys found = new RetiredKeys(request, view, rights);
         List<GroupingKey> keys = found.visible();
         if (keys.isEmpty()) {
-            Access.refuse(found.denial());
+            AccessControl.refuse(found.denial());
             throw found.notFound();
         }
         DeletionGuards.requireCount(request.expectedCount(), keys.size(), "groups");
@@ -149,14 +149,14 @@ public final class DeletionService {
      * @param laterView reads the view afterwards, because only the trash knows the id of the deletion
      */
     public CompletableFuture<Retirement.Done> retire(
-            Client client, Groups view, Retirement request, Supplier<CompletableFuture<Groups>> laterView) {
+            Client client, StateView view, Retirement request, Supplier<CompletableFuture<StateView>> laterView) {
         Permissions rights = client.permissions(view);
         RetiredKeys found = new RetiredKeys(request, view, rights);
         List<GroupingKey> keys = found.deletable();
         if (keys.isEmpty()) {
             DeletionGuards.refuseAndAudit(
                     client,
-                    rights.denialForAny(Right.DELETE).or(found::denial),
+                    rights.denialForAny(Permission.DELETE).or(found::denial),
                     "retire",
                     client.request().query());
         }
@@ -182,7 +182,7 @@ public final class DeletionService {
     }
 
     /** Counts the groups with an earlier version in the trash, which has room for only one version of each. */
-    public static long displacedBy(List<Group> groups, Groups view) {
+    public static long displacedBy(List<Group> groups, StateView view) {
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
         return groups.stream()
                 .filter(Group::wasPushed)
@@ -193,7 +193,7 @@ public final class DeletionService {
     }
 
     /** Returns the id of the first deletion after a sequence number that has moved one of these groups to the trash. */
-    public static OptionalLong deletionOf(List<GroupingKey> keys, Groups view, long seenSequence) {
+    public static OptionalLong deletionOf(List<GroupingKey> keys, StateView view, long seenSequence) {
         return keys.stream()
                 .flatMap(key -> Stream.ofNullable(view.history().trash().byKey().get(key)))
                 .mapToLong(DeletedGroup::deletion)
@@ -201,11 +201,11 @@ public final class DeletionService {
                 .min();
     }
 
-    public SeriesQuery.Found previewSeries(Client client, Groups view, SeriesQuery query, OptionalLong expectedCount) {
+    public SeriesQuery.Found previewSeries(Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
         Permissions rights = client.permissions(view);
-        Groups deletable = Access.permitted(rights, view, Right.DELETE);
-        Access.refuse(rights.denial(Right.DELETE, query.key()));
-        Access.refuse(rights.denial(Right.SCRAPE, query.key()));
+        StateView deletable = AccessControl.permitted(rights, view, Permission.DELETE);
+        AccessControl.refuse(rights.denial(Permission.DELETE, query.key()));
+        AccessControl.refuse(rights.denial(Permission.SCRAPE, query.key()));
         return findSeries(deletable, query, expectedCount);
     }
 
@@ -216,13 +216,13 @@ public final class DeletionService {
     }
 
     public CompletableFuture<Outcome.SeriesChanged> deleteSeries(
-            Client client, Groups view, SeriesQuery query, OptionalLong expectedCount) {
+            Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
         Permissions rights = client.permissions(view);
-        Groups deletable = DeletionGuards.deletable(client, view, DELETE_SERIES);
+        StateView deletable = DeletionGuards.deletable(client, view, DELETE_SERIES);
         DeletionGuards.refuseAndAudit(
-                client, rights.denial(Right.DELETE, query.key()), DELETE_SERIES, query.toString());
+                client, rights.denial(Permission.DELETE, query.key()), DELETE_SERIES, query.toString());
         if (expectedCount.isPresent()) { // a wrong count would reveal series, and leave no trace
-            Access.refuse(rights.denial(Right.SCRAPE, query.key()));
+            AccessControl.refuse(rights.denial(Permission.SCRAPE, query.key()));
         }
         SeriesQuery.Found found = findSeries(deletable, query, expectedCount);
         if (found.count() == 0) {
@@ -236,7 +236,7 @@ public final class DeletionService {
         });
     }
 
-    private static SeriesQuery.Found findSeries(Groups view, SeriesQuery query, OptionalLong expectedCount) {
+    private static SeriesQuery.Found findSeries(StateView view, SeriesQuery query, OptionalLong expectedCount) {
         try {
             SeriesQuery.Found found = query.find(view).orElseThrow(() -> RequestException.noGroup(query.key()));
             DeletionGuards.requireCount(expectedCount, found.count(), "series");
@@ -247,15 +247,15 @@ public final class DeletionService {
     }
 
     /** Lists the groups and series that can be restored from the trash of a view. */
-    public static TrashQuery.Found findInTrash(Groups view, TrashQuery query) {
+    public static TrashQuery.Found findInTrash(StateView view, TrashQuery query) {
         try {
             return query.find(view, Instant.now());
-        } catch (TooMuchToMatchException e) {
-            throw RequestException.invalid(Search.PARAMETER, String.valueOf(e.getMessage()));
+        } catch (SelectorTooExpensiveException e) {
+            throw RequestException.invalid(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 
-    public CompletableFuture<TrashRestore> restore(Client client, Groups view, TrashQuery query) {
+    public CompletableFuture<TrashRestore> restore(Client client, StateView view, TrashQuery query) {
         TrashQuery.Found found = findInTrash(DeletionGuards.deletable(client, view, "restore"), query);
         return TrashRestore.run(found, rules, command -> appender.append(client, command));
     }

@@ -1,11 +1,11 @@
 package dev.quorumgate.gateway.delete;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 /** Finds the keys of a retirement in a view. Errors and warnings reveal only what the client may scrape. */
 final class RetiredKeys {
     private final Retirement request;
-    private final Groups view;
+    private final StateView view;
     private final Permissions rights;
-    private final JobJudge judge;
+    private final JobEvaluator judge;
     private final Optional<GroupingKey> address;
     private final List<GroupingKey> seen;
 
-    RetiredKeys(Retirement request, Groups view, Permissions rights) {
+    RetiredKeys(Retirement request, StateView view, Permissions rights) {
         this.request = request;
         this.view = view;
         this.rights = rights;
@@ -32,29 +32,29 @@ final class RetiredKeys {
         this.seen = judge.keysOf(request.job(), address);
     }
 
-    private static JobJudge judgeFor(Groups view, Permissions reader) {
-        return new JobJudge(view.permitted(reader, Right.SCRAPE), reader, Instant.now());
+    private static JobEvaluator judgeFor(StateView view, Permissions reader) {
+        return new JobEvaluator(view.permitted(reader, Permission.SCRAPE), reader, Instant.now());
     }
 
     /** Returns those that the client may delete and scrape. */
     List<GroupingKey> visible() {
-        return seen.stream().filter(key -> rights.may(Right.DELETE, key)).toList();
+        return seen.stream().filter(key -> rights.may(Permission.DELETE, key)).toList();
     }
 
     /** Returns those that the client may delete. */
     List<GroupingKey> deletable() {
         Set<GroupingKey> keys = new TreeSet<>(seen);
-        if (!rights.mayAll(Right.SCRAPE)) {
-            keys.addAll(judgeFor(view, Permissions.of(Right.SCRAPE, rights.selectors(Right.DELETE)))
+        if (!rights.mayAll(Permission.SCRAPE)) {
+            keys.addAll(judgeFor(view, Permissions.of(Permission.SCRAPE, rights.selectors(Permission.DELETE)))
                     .keysOf(request.job(), address));
         }
-        return keys.stream().filter(key -> rights.may(Right.DELETE, key)).toList();
+        return keys.stream().filter(key -> rights.may(Permission.DELETE, key)).toList();
     }
 
     /** Returns why some of the groups have to stay; empty if none has to. */
     Optional<String> denial() {
         return seen.stream()
-                .flatMap(key -> rights.denial(Right.DELETE, key).stream())
+                .flatMap(key -> rights.denial(Permission.DELETE, key).stream())
                 .findFirst();
     }
 

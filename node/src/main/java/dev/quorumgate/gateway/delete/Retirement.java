@@ -1,8 +1,8 @@
 package dev.quorumgate.gateway.delete;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.model.Job;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -48,7 +48,7 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
     }
 
     /** An id is no selector if it was cut, or has unusual names. So the ids of the job are tried first. */
-    Optional<GroupingKey> address(JobJudge judge) {
+    Optional<GroupingKey> address(JobEvaluator judge) {
         return check.map(id -> {
             List<GroupingKey> same = addresses(judge).stream()
                     .filter(each -> Label.format(each.labels()).equals(id))
@@ -81,22 +81,22 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
     }
 
     /** Says why there is no key to retire. */
-    RequestException notFound(JobJudge judge) {
+    RequestException notFound(JobEvaluator judge) {
         List<GroupingKey> known = addresses(judge);
         Optional<GroupingKey> address = address(judge);
         String subject =
                 address.map(key -> "check " + Label.format(key.labels())).orElse("job \"" + job + "\"");
         if (known.isEmpty()) {
-            return new RequestException(Reason.NOT_FOUND, "there is no job \"" + job + "\"");
+            return new RequestException(RefusalReason.NOT_FOUND, "there is no job \"" + job + "\"");
         }
         if (address.map(known::contains).orElse(true)) {
             return new RequestException(
-                    Reason.NOT_FOUND,
+                    RefusalReason.NOT_FOUND,
                     "there is nothing to retire, because only a rule expects the " + subject
                             + "; remove its schedule from the rules");
         }
         return new RequestException(
-                Reason.NOT_FOUND,
+                RefusalReason.NOT_FOUND,
                 "there is no " + subject + "; the job has "
                         + known.stream()
                                 .limit(NAMED_MAX)
@@ -105,7 +105,7 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
                         + (known.size() > NAMED_MAX ? " and others" : ""));
     }
 
-    private List<GroupingKey> addresses(JobJudge judge) {
+    private List<GroupingKey> addresses(JobEvaluator judge) {
         return judge.job(job).map(Job::checks).orElse(List.of()).stream()
                 .map(Job.CheckState::address)
                 .toList();

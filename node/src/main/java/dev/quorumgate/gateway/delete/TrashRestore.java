@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.delete;
 
-import dev.quorumgate.gateway.query.JumpingTotals;
+import dev.quorumgate.gateway.query.RestoreSpikeCheck;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.command.Command;
@@ -16,7 +16,7 @@ import java.util.function.Function;
  * @param seriesSkipped number of series in the deletions that were refused, and stay in the trash
  * @param seriesReason why the first of these deletions was refused; empty if there is none
  * @param seriesPushedAgain number of series that were not restored, because a newer push has replaced their metric
- * @param warning see {@link JumpingTotals#warning}
+ * @param warning see {@link RestoreSpikeCheck#warning}
  */
 public record TrashRestore(
         Outcome.Restored groups,

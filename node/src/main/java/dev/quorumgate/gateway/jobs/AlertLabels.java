@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,7 +54,7 @@ public final class AlertLabels {
             labels.put("schedule_origin", "learned");
             labels.put("severity", "info");
         }
-        rules.first(group, Rule::labels, Matching.DIRECT)
+        rules.first(group, Rule::labels, SelectorMatcher.DIRECT)
                 .orElse(List.of())
                 .forEach(label -> labels.put(label.name(), label.value()));
         // The severity beside a schedule is meant for that schedule, which another group has met.

@@ -4,7 +4,7 @@ import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.runs.StatedSettings;
+import dev.quorumgate.state.runs.PingSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  */
 record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, List<GroupRuns> groups) {
     /** Adds up the settings of the groups, on top of those that format 8 has stored for the whole job. */
-    static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.Description> ofJob, JobRules rules) {
+    static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.Description> ofJob, JobPolicyFactory rules) {
         Optional<Job.Description> stated = ofJob;
         JobSettings settings = ofJob.map(Job.Description::settings).orElse(JobSettings.NONE);
         JobSettings previous = null;
@@ -30,7 +30,7 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
                 continue;
             }
             previous = each.facts().stated();
-            StatedSettings own = each.group().runs().stated().orElseThrow();
+            PingSettings own = each.group().runs().stated().orElseThrow();
             JobSettings next = settings.with(own.settings());
             if (!next.equals(settings)) {
                 settings = next;

@@ -1,13 +1,13 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.address.KeyPatterns;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
-import dev.quorumgate.state.runs.Pings;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.runs.PingHistory;
+import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,15 +31,15 @@ final class CheckRuns {
     private static final int RECENT_GROUPS = 4;
 
     private final Check check;
-    private final JobFacts job;
+    private final JobSnapshot job;
     private final Instant now;
     private final long nowNanos;
 
     /** The results that depend on the clock: unfinished runs, and the age of {@code last_success}. */
-    private final List<Report> timedReports = new ArrayList<>();
+    private final List<RunResult> timedReports = new ArrayList<>();
 
     /** Built on first use, because the state of most checks needs none. */
-    private @Nullable List<Report> reports;
+    private @Nullable List<RunResult> reports;
 
     private boolean isCalm = true;
     private long firstRunNanos = Long.MAX_VALUE;
@@ -48,7 +48,7 @@ final class CheckRuns {
     private long runningSinceNanos = Long.MAX_VALUE;
     private long endsByNanos;
 
-    CheckRuns(Check check, JobFacts job, Instant now) {
+    CheckRuns(Check check, JobSnapshot job, Instant now) {
         this.check = check;
         this.job = job;
         this.now = now;
@@ -63,21 +63,21 @@ final class CheckRuns {
             if (!each.group().runs().processes().runs().isEmpty()) {
                 endsByNanos = Math.max(endsByNanos, each.exportsUntilNanos());
             }
-            addTimes(each.group(), --left < RunStrip.LENGTH - 1);
+            addTimes(each.group(), --left < RunTimeline.LENGTH - 1);
         }
     }
 
-    private void add(GroupRuns group, Pings.Start start) {
+    private void add(GroupRuns group, PingHistory.Start start) {
         Duration limit =
-                job.ledger().runLimit(group.key(), group.pings(), policy().ofPings(), job.rules(), Matching.DIRECT);
+                job.ledger().runLimit(group.key(), group.pings(), policy().ofPings(), job.rules(), SelectorMatcher.DIRECT);
         long deadline = start.timeNanos() + limit.toNanos();
         if (nowNanos > deadline) {
             timedReports.add(group.report(
-                    Report.Source.PING,
+                    RunResult.Source.PING,
                     0,
                     start.timeNanos(),
                     start.host(),
-                    Fault.unfinished(group.key(), start, limit, group.pings().log())));
+                    FailureCause.unfinished(group.key(), start, limit, group.pings().log())));
         } else if (group.presence() != GroupRuns.Presence.DELETED
                 && group.pings()
                         .running()
@@ -89,23 +89,23 @@ final class CheckRuns {
     }
 
     /** A group fails if it has pushed in a later run than that of its last success, and the next success is overdue. */
-    private Report lastSuccess(GroupRuns runs, long seconds) {
+    private RunResult lastSuccess(GroupRuns runs, long seconds) {
         Group group = runs.group();
         Optional<Long> unsuccessfulFrom = schedule()
                 .map(schedule -> schedule.after(seconds).with(policy().grace()))
                 .filter(due -> seconds != 0 && due.isOverdue(now))
                 .map(due -> TimeUnit.SECONDS.toNanos((seconds + due.expected()) / 2))
                 .filter(from -> group.pushTimeNanos() >= from);
-        Fault fault = seconds == 0
-                ? Fault.ofGauge(
+        FailureCause fault = seconds == 0
+                ? FailureCause.ofGauge(
                         group,
                         job.rules()
-                                        .first(group.key(), Rule::lastSuccess, Matching.DIRECT)
+                                        .first(group.key(), Rule::lastSuccess, SelectorMatcher.DIRECT)
                                         .orElseThrow() + " contains no success timestamp")
                 : unsuccessfulFrom
-                        .map(any -> Fault.ofGauge(group, "its last success was at " + Instant.ofEpochSecond(seconds)))
+                        .map(any -> FailureCause.ofGauge(group, "its last success was at " + Instant.ofEpochSecond(seconds)))
                         .orElse(null);
-        return runs.report(Report.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
+        return runs.report(RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
     }
 
     /** @param followsPrevious false among old groups, of which only some are known */
@@ -132,18 +132,18 @@ final class CheckRuns {
     }
 
     /** Returns the results, the oldest one first. */
-    List<Report> reports() {
+    List<RunResult> reports() {
         if (reports == null) {
-            List<Report> all = new ArrayList<>();
+            List<RunResult> all = new ArrayList<>();
             check.groups().forEach(each -> all.addAll(each.reports(nowNanos)));
             all.addAll(timedReports);
-            all.sort(Report.OLDEST_FIRST);
+            all.sort(RunResult.OLDEST_FIRST);
             reports = all;
         }
         return reports;
     }
 
-    /** Returns whether all its groups are {@linkplain GroupFacts#isCalm calm}, so that no report is a failure. */
+    /** Returns whether all its groups are {@linkplain GroupPolicy#isCalm calm}, so that no report is a failure. */
     boolean isCalm() {
         return isCalm;
     }
@@ -202,14 +202,14 @@ final class CheckRuns {
     private LongStream successes() {
         return reports().stream()
                 .filter(each -> each.source().hasRuns() && !each.isFailure())
-                .mapToLong(Report::timeNanos);
+                .mapToLong(RunResult::timeNanos);
     }
 
-    /** See {@link Silence#overdueAt}. */
+    /** See {@link OverduePrefilter#overdueAt}. */
     long silentAt() {
         return lastRunNanos == 0
                 ? Long.MAX_VALUE
-                : Silence.overdueAt(firstRunNanos, lastRunNanos, longestPauseSeconds, policy().eachGroup());
+                : OverduePrefilter.overdueAt(firstRunNanos, lastRunNanos, longestPauseSeconds, policy().eachGroup());
     }
 
     private Optional<Schedule> schedule() {
@@ -236,7 +236,7 @@ final class CheckRuns {
         if (!policy().isAutomatic() || check.hasSeveralSuccessfulGroups()) {
             return false;
         }
-        List<Report> all = reports();
+        List<RunResult> all = reports();
         long first = all.isEmpty()
                 ? firstRunNanos
                 : Math.min(firstRunNanos, all.get(0).timeNanos());

@@ -1,12 +1,12 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.runs.Pings;
-import dev.quorumgate.state.runs.Processes;
+import dev.quorumgate.state.runs.PingHistory;
+import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param latestNanos the time of its last run, start or refusal
  */
-record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNanos) {
+record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestNanos) {
     static final Comparator<GroupRuns> OLDEST_FIRST = (one, other) -> one.latestNanos != other.latestNanos
             ? Long.compare(one.latestNanos, other.latestNanos)
             : one.key().compareTo(other.key());
@@ -38,12 +38,12 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
         AWAITED
     }
 
-    GroupRuns(Group group, Presence presence, GroupFacts facts) {
+    GroupRuns(Group group, Presence presence, GroupPolicy facts) {
         this(group, presence, facts, latestNanosOf(group));
     }
 
     static boolean areAllGood(Group group) {
-        Runs runs = group.runs();
+        RunHistory runs = group.runs();
         return group.isLastPushSuccessful()
                 && runs.pings().open().isEmpty()
                 && areGood(runs.pings().ended())
@@ -79,7 +79,7 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
     }
 
     private static long latestNanosOf(Group group) {
-        List<Pings.Start> open = group.runs().pings().open();
+        List<PingHistory.Start> open = group.runs().pings().open();
         List<Run> pushes = group.runs().pushes();
         return Math.max(
                 Math.max(group.lastRunNanos(), group.failure().timeNanos()),
@@ -88,7 +88,7 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
                         pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos()));
     }
 
-    Pings pings() {
+    PingHistory pings() {
         return group.runs().pings();
     }
 
@@ -117,7 +117,7 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
     long exportsUntilNanos() {
         long until = 0;
         for (Run run : group.runs().processes().runs()) {
-            until = run.startNanos() == 0 ? until : Math.max(until, Processes.silentAt(run));
+            until = run.startNanos() == 0 ? until : Math.max(until, ProcessHistory.silentAt(run));
         }
         return until;
     }
@@ -128,7 +128,7 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
                         pings().ended(),
                         group.runs().pushes(),
                         group.runs().processes().runs())
-                .filter(runs -> runs.size() == Runs.KEPT)
+                .filter(runs -> runs.size() == RunHistory.KEPT)
                 .mapToLong(runs -> runs.get(0).isOfProcess()
                         ? runs.get(0).beginNanos()
                         : runs.get(0).timeNanos())
@@ -137,8 +137,8 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
     }
 
     /** Returns the runs that have ended. A process that has counted too little has a result only once it is silent. */
-    List<Report> reports(long nowNanos) {
-        List<Report> reports = new ArrayList<>();
+    List<RunResult> reports(long nowNanos) {
+        List<RunResult> reports = new ArrayList<>();
         if (presence == Presence.AWAITED) {
             return reports;
         }
@@ -147,12 +147,12 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
             lastFailure = run.isFailure() ? run.timeNanos() : lastFailure;
         }
         for (Run run : pings().ended()) {
-            reports.add(report(Report.Source.PING, run, run.timeNanos() == lastFailure ? pings().output() : "", true));
+            reports.add(report(RunResult.Source.PING, run, run.timeNanos() == lastFailure ? pings().output() : "", true));
         }
         for (Run run : group.runs().processes().runs()) {
-            if (!Processes.isOpen(run, nowNanos)) {
+            if (!ProcessHistory.isOpen(run, nowNanos)) {
                 reports.add(report(
-                        Report.Source.PROCESS,
+                        RunResult.Source.PROCESS,
                         run,
                         "",
                         facts.conditions().stream()
@@ -164,53 +164,53 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
     }
 
     /** Only problems and their ends are recorded. So the group itself says how its last push has fared. */
-    private void addPushes(List<Report> reports) {
+    private void addPushes(List<RunResult> reports) {
         List<Run> pushes = group.runs().pushes();
         Run problem = group.runs().problem().orElse(null);
         for (Run run : pushes.subList(0, pushes.size() - (problem == null ? 0 : 1))) {
-            Fault fault = run.isFailure() ? Fault.of(key(), run, "") : null;
-            boolean isRefusal = fault != null && fault.cause() == Fault.Cause.REFUSED;
-            reports.add(ofPush(Report.Source.REFUSAL, run.timeNanos(), isRefusal ? fault : null));
+            FailureCause fault = run.isFailure() ? FailureCause.of(key(), run, "") : null;
+            boolean isRefusal = fault != null && fault.cause() == FailureCause.Cause.REFUSED;
+            reports.add(ofPush(RunResult.Source.REFUSAL, run.timeNanos(), isRefusal ? fault : null));
             if (!isRefusal) {
-                reports.add(ofPush(Report.Source.CONDITION, run.timeNanos(), fault));
+                reports.add(ofPush(RunResult.Source.CONDITION, run.timeNanos(), fault));
             }
         }
         long recorded = pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos();
         long accepted = pings().ended().isEmpty() ? group.lastRunNanos() : group.metricsPushNanos();
-        Fault refusal = refusal(problem);
+        FailureCause refusal = refusal(problem);
         if (refusal != null || problem != null || accepted > recorded) {
             reports.add(ofPush(
-                    Report.Source.REFUSAL,
+                    RunResult.Source.REFUSAL,
                     Math.max(recorded, refusal == null ? accepted : refusal.timeNanos()),
                     refusal));
         }
-        Fault met = facts.metCondition();
+        FailureCause met = facts.metCondition();
         if (met != null) {
-            reports.add(ofPush(Report.Source.CONDITION, Math.max(recorded, met.timeNanos()), met));
+            reports.add(ofPush(RunResult.Source.CONDITION, Math.max(recorded, met.timeNanos()), met));
         } else if (problem != null && problem.kind() == Run.Kind.CONDITION_MET) {
             // Its rule has changed, which ends the earlier failures too.
-            reports.add(report(Report.Source.CONDITION, problem, "", false));
-            reports.replaceAll(each -> each.source() == Report.Source.CONDITION && each.isFailure()
-                    ? new Report(each.source(), key(), 0, each.timeNanos(), "", each.fault(), false)
+            reports.add(report(RunResult.Source.CONDITION, problem, "", false));
+            reports.replaceAll(each -> each.source() == RunResult.Source.CONDITION && each.isFailure()
+                    ? new RunResult(each.source(), key(), 0, each.timeNanos(), "", each.fault(), false)
                     : each);
         } else if (accepted > recorded && group.runs().processes().runs().isEmpty()) {
-            reports.add(ofPush(Report.Source.CONDITION, accepted, null));
+            reports.add(ofPush(RunResult.Source.CONDITION, accepted, null));
         }
     }
 
-    private @Nullable Fault refusal(@Nullable Run problem) {
-        Fault ofGroup = group.isLastPushSuccessful() ? null : Fault.of(key(), group.failure());
+    private @Nullable FailureCause refusal(@Nullable Run problem) {
+        FailureCause ofGroup = group.isLastPushSuccessful() ? null : FailureCause.of(key(), group.failure());
         if (problem == null || problem.kind() == Run.Kind.CONDITION_MET) {
             return ofGroup;
         }
         // The reason for a partly refused export is only in its group.
         return problem.detail().isEmpty() && group.failure().timeNanos() != 0
-                ? Fault.of(key(), group.failure())
-                : Fault.later(ofGroup, Fault.of(key(), problem, ""));
+                ? FailureCause.of(key(), group.failure())
+                : FailureCause.later(ofGroup, FailureCause.of(key(), problem, ""));
     }
 
     /** A push belongs to the run within which it came. */
-    private Report ofPush(Report.Source source, long timeNanos, @Nullable Fault fault) {
+    private RunResult ofPush(RunResult.Source source, long timeNanos, @Nullable FailureCause fault) {
         long start = 0;
         for (Run run : pings().ended()) {
             start = run.beginNanos() <= timeNanos && timeNanos <= run.timeNanos() ? run.startNanos() : start;
@@ -218,19 +218,19 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts, long latestNa
         return report(source, start, timeNanos, "", fault);
     }
 
-    Report report(Report.Source source, long startNanos, long timeNanos, String host, @Nullable Fault fault) {
-        return new Report(
+    RunResult report(RunResult.Source source, long startNanos, long timeNanos, String host, @Nullable FailureCause fault) {
+        return new RunResult(
                 source, key(), startNanos, timeNanos, host, fault, fault == null || presence != Presence.DELETED);
     }
 
-    private Report report(Report.Source source, Run run, String output, boolean isStillAFailure) {
-        return new Report(
+    private RunResult report(RunResult.Source source, Run run, String output, boolean isStillAFailure) {
+        return new RunResult(
                 source,
                 key(),
                 run.startNanos(),
                 run.timeNanos(),
                 run.host(),
-                run.isFailure() ? Fault.of(key(), run, output) : null,
+                run.isFailure() ? FailureCause.of(key(), run, output) : null,
                 !run.isFailure() || (isStillAFailure && presence != Presence.DELETED));
     }
 }

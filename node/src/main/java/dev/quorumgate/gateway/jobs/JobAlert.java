@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.text.Utf16;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * One problem of a job, for one message.
  *
  * @param id the same for as long as the problem lasts, even if its cause or its container changes
- * @param cause that of a {@link Fault}, or {@code flaky} or {@code overdue}
+ * @param cause that of a {@link FailureCause}, or {@code flaky} or {@code overdue}
  * @param reason a sentence, which never has the output of a run
  * @param rank its place among the problems of its job
  */
@@ -37,12 +37,12 @@ public record JobAlert(
     private record Problem(
             GroupingKey address, CheckRuns check, List<Label> where, String cause, String reason, Instant since) {}
 
-    static List<JobAlert> of(Verdict verdict) {
+    static List<JobAlert> of(JobEvaluation verdict) {
         List<Problem> problems = new ArrayList<>();
         for (CheckRuns check : verdict.checks()) {
             GroupingKey address = check.check().key().labels();
             verdict.failureOf(check)
-                    .map(Failures.Failure::fault)
+                    .map(ActiveFailures.Failure::fault)
                     .ifPresent(fault -> problems.add(new Problem(
                             address,
                             check,
@@ -54,7 +54,7 @@ public record JobAlert(
                     .ifPresent(flaky -> problems.add(
                             new Problem(address, check, address.labels(), "flaky", flaky.reason(), verdict.now())));
         }
-        for (Expectation each : verdict.missing()) {
+        for (ExpectedRun each : verdict.missing()) {
             // Any of the checks could have had the missing run, so the alert has the labels that all of them have.
             List<Label> shared =
                     new ArrayList<>(each.latest().check().key().labels().labels());
@@ -112,7 +112,7 @@ public record JobAlert(
         return problem.cause.equals(OVERDUE) && problem.check.policy().isLearned();
     }
 
-    private static List<Label> placeOf(Fault fault) {
+    private static List<Label> placeOf(FailureCause fault) {
         return Stream.concat(fault.key().labels().stream(), Stream.of(new Label("host", fault.host())))
                 .distinct()
                 .toList();

@@ -1,12 +1,12 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.common.tree.FirstFew;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.common.tree.TopK;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param trashed the deleted groups, whose runs the strip still shows
  * @param seesAll whether the client may see all groups of the job. The runs of hidden ones would look successful in its history
  */
-record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, Predicate<GroupingKey> maySee) {
+record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean seesAll, Predicate<GroupingKey> maySee) {
     private static final int NAMED_MAX = 20;
     static final int CHECKS_MAX = 100;
     private static final int REPORTS_MAX = 100;
@@ -38,7 +38,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
 
     /** @param wanted selects the checks to describe, by position and address */
     Job job(BiPredicate<Integer, GroupingKey> wanted) {
-        JobFacts facts = verdict.facts();
+        JobSnapshot facts = verdict.facts();
         List<CheckRuns> checks = worstFirst();
         Job.State state = verdict.state();
         Optional<Job.Expectation> next = verdict.next().flatMap(this::shown);
@@ -48,7 +48,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 .mapToObj(checks::get)
                 .map(check -> describe(check, verdict.checks().size() == 1 ? runs : runsOf(check)))
                 .toList();
-        Optional<Fault> failure = verdict.latestFailure();
+        Optional<FailureCause> failure = verdict.latestFailure();
         Optional<CheckRuns> decisive =
                 checks.stream().filter(check -> verdict.stateOf(check) == state).findFirst();
         return new Job(
@@ -75,8 +75,8 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 checks.stream()
                         .flatMap(check -> stated(check).stream())
                         .max(Comparator.comparingLong(Job.Description::sinceNanos)),
-                decisive.map(new Explanations(verdict)::of).orElse(""),
-                described.isEmpty() ? List.of() : GroupingNotes.of(verdict),
+                decisive.map(new StateExplanations(verdict)::of).orElse(""),
+                described.isEmpty() ? List.of() : GroupingHints.of(verdict),
                 checks.size() + facts.counts().omitted(),
                 described);
     }
@@ -87,7 +87,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 .filter(check -> check.check().exists())
                 .forEach(check -> ranks.put(
                         check,
-                        2 * verdict.stateOf(check).rank() - (new Explanations(verdict).isSilent(check) ? 1 : 0)));
+                        2 * verdict.stateOf(check).rank() - (new StateExplanations(verdict).isSilent(check) ? 1 : 0)));
         return ranks.entrySet().stream()
                 .sorted(Map.Entry.<CheckRuns, Integer>comparingByValue()
                         .thenComparingLong(
@@ -97,7 +97,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
     }
 
     private Job.CheckState describe(CheckRuns check, List<PastRun> runs) {
-        Explanations words = new Explanations(verdict);
+        StateExplanations words = new StateExplanations(verdict);
         return new Job.CheckState(
                 check.check().key().labels(),
                 check.check().latest().key(),
@@ -106,7 +106,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 seesAll || !check.check().has(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
                 lastSuccess(check, () -> runs),
                 verdict.expectationOf(check).or(() -> ofItsPlan(check)).flatMap(this::shown),
-                verdict.failureOf(check).map(Failures.Failure::fault),
+                verdict.failureOf(check).map(ActiveFailures.Failure::fault),
                 verdict.flakinessOf(check),
                 words.isSilent(check),
                 check.runningSince(),
@@ -121,7 +121,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
         boolean isOnlyCheck = verdict.checks().size() == 1;
         boolean hasPredecessors = isOnlyCheck ? decisive.check().has(GroupRuns.Presence.AWAITED) : decisive.isOneOff();
         return lastSuccess(decisive, () -> isOnlyCheck ? runs : runsOf(decisive))
-                .or(() -> hasPredecessors ? Successes.lastAmong(runs) : Optional.empty());
+                .or(() -> hasPredecessors ? LastSuccessFinder.lastAmong(runs) : Optional.empty());
     }
 
     private Optional<Instant> lastSuccess(CheckRuns check, Supplier<List<PastRun>> runs) {
@@ -129,12 +129,12 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
             return Optional.empty();
         }
         boolean hasJobHistory = seesAll && verdict.checks().size() == 1;
-        return Successes.lastOf(
-                check, () -> hasJobHistory || RunStrip.historyOf(check).isPresent() ? runs.get() : List.of());
+        return LastSuccessFinder.lastOf(
+                check, () -> hasJobHistory || RunTimeline.historyOf(check).isPresent() ? runs.get() : List.of());
     }
 
     /** Returns the next run for a check whose schedule others meet. */
-    private Optional<Expectation> ofItsPlan(CheckRuns check) {
+    private Optional<ExpectedRun> ofItsPlan(CheckRuns check) {
         return verdict.expectations().stream()
                 .limit(CHECKS_MAX)
                 .filter(each -> !check.policy().isLearned()
@@ -146,7 +146,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
         return check.check().stated().filter(known -> maySee.test(known.key()));
     }
 
-    private Optional<Job.Expectation> shown(Expectation expected) {
+    private Optional<Job.Expectation> shown(ExpectedRun expected) {
         JobPolicy policy = expected.latest().policy();
         return expected.schedule()
                 .get()
@@ -196,49 +196,49 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
      * push is left out if its group also sends pings, which report the same run.
      */
     private static List<PastRun> reports(List<CheckRuns> checks) {
-        FirstFew<Report> latest = new FirstFew<>(Report.OLDEST_FIRST.reversed(), REPORTS_MAX);
-        FirstFew<Report> failures = new FirstFew<>(Report.OLDEST_FIRST.reversed(), NAMED_MAX);
+        TopK<RunResult> latest = new TopK<>(RunResult.OLDEST_FIRST.reversed(), REPORTS_MAX);
+        TopK<RunResult> failures = new TopK<>(RunResult.OLDEST_FIRST.reversed(), NAMED_MAX);
         for (CheckRuns check : checks) {
             Set<GroupingKey> pinging = new HashSet<>();
             check.reports().stream()
-                    .filter(each -> each.source() == Report.Source.PING)
+                    .filter(each -> each.source() == RunResult.Source.PING)
                     .forEach(each -> pinging.add(each.key()));
             check.reports().stream()
                     .filter(each -> each.isFailure()
                             || (pinging.contains(each.key())
-                                    ? each.source() == Report.Source.PING
+                                    ? each.source() == RunResult.Source.PING
                                     : each.source().hasRuns()))
                     .forEach(latest::offer);
-            check.reports().stream().filter(Report::isFailure).forEach(failures::offer);
+            check.reports().stream().filter(RunResult::isFailure).forEach(failures::offer);
         }
-        List<Report> listed = latest.sorted();
+        List<RunResult> listed = latest.sorted();
         return Stream.concat(listed.stream(), failures.sorted().stream().filter(each -> !listed.contains(each)))
                 .map(List::of)
-                .map(RunStrip::runOf)
+                .map(RunTimeline::runOf)
                 .toList();
     }
 
     private List<PastRun> runs(List<CheckRuns> all, Optional<Job.Expectation> next) {
         boolean hasSeveral = verdict.expectations().size() > 1;
-        List<PastRun> runs = new RunStrip(all, verdict.facts().history().filter(any -> seesAll), next, verdict.now())
+        List<PastRun> runs = new RunTimeline(all, verdict.facts().history().filter(any -> seesAll), next, verdict.now())
                 .ofJob(hasSeveral);
-        return hasSeveral ? Absences.mark(runs, verdict) : runs;
+        return hasSeveral ? MissedRuns.mark(runs, verdict) : runs;
     }
 
     /** A one-off has missed nothing. */
     private List<PastRun> runsOf(CheckRuns check) {
-        Optional<Expectation> expected = verdict.expectationOf(check)
+        Optional<ExpectedRun> expected = verdict.expectationOf(check)
                 .filter(known -> known.checks().size() == 1 || !check.isOneOff())
                 .flatMap(known -> known.checks().size() > 1 && check.policy().isShared()
-                        ? Expectation.stated(List.of(check), true)
+                        ? ExpectedRun.stated(List.of(check), true)
                         : Optional.of(known));
-        return new RunStrip(List.of(check), RunStrip.historyOf(check), expected.flatMap(this::shown), verdict.now())
+        return new RunTimeline(List.of(check), RunTimeline.historyOf(check), expected.flatMap(this::shown), verdict.now())
                 .ofCheck();
     }
 
     private Job.SilentGroups silent() {
         // The only check of a job needs no name.
-        Predicate<Expectation> isOneOfSeveral = each -> each.isOwn()
+        Predicate<ExpectedRun> isOneOfSeveral = each -> each.isOwn()
                 && (verdict.checks().size() > 1 || each.latest().policy().eachGroup());
         List<Job.Silent> all = verdict.missing().stream()
                 .filter(isOneOfSeveral)
@@ -246,7 +246,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                         each.latest().check().key().labels(), each.latest().lastRunNanos()))
                 .sorted(Comparator.comparingLong(Job.Silent::lastRunNanos).thenComparing(Job.Silent::key))
                 .toList();
-        GroupSample.Counts counts = verdict.facts().counts();
+        RelevantGroupSelector.Counts counts = verdict.facts().counts();
         int judged = verdict.expectations().stream().noneMatch(isOneOfSeveral) ? 0 : verdict.expectedCount();
         return new Job.SilentGroups(
                 all.isEmpty() ? 0 : all.size() + counts.omittedSilent(),
@@ -254,19 +254,19 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 all.stream().limit(NAMED_MAX).toList());
     }
 
-    private Optional<Fault> lastOutput() {
+    private Optional<FailureCause> lastOutput() {
         return verdict.checks().stream()
                 .filter(check -> !check.isCalm())
                 .flatMap(check -> check.abridged().reports().stream())
-                .filter(Report::counts)
+                .filter(RunResult::counts)
                 .flatMap(report -> Stream.ofNullable(report.fault()))
-                .filter(fault -> !fault.output().isEmpty() && fault.cause() == Fault.Cause.EXIT_CODE)
-                .reduce(Fault::later);
+                .filter(fault -> !fault.output().isEmpty() && fault.cause() == FailureCause.Cause.EXIT_CODE)
+                .reduce(FailureCause::later);
     }
 
     /** Returns the latest warning of each kind. */
-    private List<Runs.Warned> warnings() {
-        Map<Warning.Kind, Runs.Warned> latest = new EnumMap<>(Warning.Kind.class);
+    private List<RunHistory.Warned> warnings() {
+        Map<Warning.Kind, RunHistory.Warned> latest = new EnumMap<>(Warning.Kind.class);
         verdict.facts().checks().stream()
                 .flatMap(check -> check.groups().stream())
                 .filter(each ->
@@ -276,7 +276,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 .forEach(each -> latest.merge(
                         each.warning().kind(),
                         each,
-                        BinaryOperator.maxBy(Comparator.comparingLong(Runs.Warned::timeNanos))));
+                        BinaryOperator.maxBy(Comparator.comparingLong(RunHistory.Warned::timeNanos))));
         return List.copyOf(latest.values());
     }
 }

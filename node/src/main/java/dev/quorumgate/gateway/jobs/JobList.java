@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.common.tree.FirstFew;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.common.tree.TopK;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.jobs.model.JobOrder.Place;
@@ -21,20 +21,20 @@ public final class JobList {
 
     private static final int HEAD_LENGTH = 100;
 
-    private final JobJudge judge;
+    private final JobEvaluator judge;
     private final Predicate<String> isWanted;
     private final Comparator<Place> order;
     private final Map<Job.State, Integer> counts;
 
     /** The beginning of the list for each state, so that the first page needs no second look at all groups. */
-    private final Map<Job.State, FirstFew<Place>> heads;
+    private final Map<Job.State, TopK<Place>> heads;
 
     private JobList(
-            JobJudge judge,
+            JobEvaluator judge,
             Predicate<String> isWanted,
             Comparator<Place> order,
             Map<Job.State, Integer> counts,
-            Map<Job.State, FirstFew<Place>> heads) {
+            Map<Job.State, TopK<Place>> heads) {
         this.judge = judge;
         this.isWanted = isWanted;
         this.order = order;
@@ -47,17 +47,17 @@ public final class JobList {
      *
      * @param isWanted selects jobs by name
      */
-    public static JobList of(JobJudge judge, Predicate<String> isWanted) {
+    public static JobList of(JobEvaluator judge, Predicate<String> isWanted) {
         return of(judge, isWanted, JobOrder.PROBLEMS_FIRST);
     }
 
-    public static JobList of(JobJudge judge, Predicate<String> isWanted, JobOrder jobOrder) {
+    public static JobList of(JobEvaluator judge, Predicate<String> isWanted, JobOrder jobOrder) {
         Comparator<Place> order = jobOrder.comparator();
         Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
-        Map<Job.State, FirstFew<Place>> heads = new EnumMap<>(Job.State.class);
+        Map<Job.State, TopK<Place>> heads = new EnumMap<>(Job.State.class);
         forEach(judge, isWanted, (state, place) -> {
             counts.merge(state, 1, Integer::sum);
-            heads.computeIfAbsent(state, any -> new FirstFew<>(order, HEAD_LENGTH))
+            heads.computeIfAbsent(state, any -> new TopK<>(order, HEAD_LENGTH))
                     .offer(place);
         });
         return new JobList(judge, isWanted, order, counts, heads);
@@ -103,7 +103,7 @@ public final class JobList {
                     .limit(most)
                     .toList();
         }
-        FirstFew<Place> first = new FirstFew<>(order, most);
+        TopK<Place> first = new TopK<>(order, most);
         forEach(judge, isWanted, (state, place) -> {
             if (counts.containsKey(state) && (last.isEmpty() || order.compare(place, last.get()) > 0)) {
                 first.offer(place);
@@ -112,7 +112,7 @@ public final class JobList {
         return first.sorted();
     }
 
-    private static void forEach(JobJudge judge, Predicate<String> isWanted, BiConsumer<Job.State, Place> action) {
+    private static void forEach(JobEvaluator judge, Predicate<String> isWanted, BiConsumer<Job.State, Place> action) {
         judge.reader()
                 .glance(
                         /* onlyProblems= */ false, (job, plainState, lastRunNanos) -> {
@@ -124,7 +124,7 @@ public final class JobList {
                                         plainState, new Place(job, plainState.rank(), lastRunNanos, lastRunNanos));
                                 return;
                             }
-                            Verdict verdict = judge.verdict(job);
+                            JobEvaluation verdict = judge.verdict(job);
                             if (verdict.exists()) {
                                 Job.State state = verdict.state();
                                 long lastRun =
@@ -135,7 +135,7 @@ public final class JobList {
                                                 job,
                                                 state.rank(),
                                                 verdict.latestFailure()
-                                                        .map(Fault::timeNanos)
+                                                        .map(FailureCause::timeNanos)
                                                         .orElse(lastRun),
                                                 lastRun));
                             }

@@ -5,7 +5,7 @@ import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ record JobPolicy(
      * @param rule the number of the rule that has the timing
      * @param appliedAt when that rule began to apply, in Unix seconds; 0 if that is not known
      */
-    record Plan(Optional<Timing> timing, Optional<Integer> rule, long appliedAt) {
+    record Plan(Optional<ScheduleSpec> timing, Optional<Integer> rule, long appliedAt) {
         static final Plan LEARNED = new Plan(Optional.empty(), Optional.empty(), 0);
     }
 

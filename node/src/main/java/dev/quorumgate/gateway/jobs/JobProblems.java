@@ -1,11 +1,11 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.common.tree.FirstFew;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.common.tree.TopK;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.runs.Ledger;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,9 +22,9 @@ import java.util.Map;
  */
 public record JobProblems(
         List<Map.Entry<String, Duration>> overdue,
-        List<Fault> failing,
+        List<FailureCause> failing,
         List<JobAlert> alerts,
-        List<Map.Entry<String, Ledger>> counts,
+        List<Map.Entry<String, JobRunCounters>> counts,
         long nowNanos) {
     /** The length of each list, which bounds the series of a scrape. */
     public static final int JOBS_MAX = 1000;
@@ -32,31 +32,31 @@ public record JobProblems(
     /** Each job gets its first alert before any gets a second one. */
     public static final int ALERTS_MAX = 2000;
 
-    public static JobProblems of(Groups view, Instant now) {
-        return of(new JobJudge(view, Permissions.ALL, now));
+    public static JobProblems of(StateView view, Instant now) {
+        return of(new JobEvaluator(view, Permissions.ALL, now));
     }
 
-    public static JobProblems of(JobJudge judge) {
+    public static JobProblems of(JobEvaluator judge) {
         Instant now = judge.now();
-        FirstFew<JobAlert> alerts = new FirstFew<>(
+        TopK<JobAlert> alerts = new TopK<>(
                 Comparator.comparingInt(JobAlert::rank)
                         .thenComparing(JobAlert::since, Comparator.reverseOrder())
                         .thenComparingLong(JobAlert::id),
                 ALERTS_MAX);
-        FirstFew<Map.Entry<String, Duration>> overdue = new FirstFew<>(
+        TopK<Map.Entry<String, Duration>> overdue = new TopK<>(
                 Map.Entry.<String, Duration>comparingByValue().thenComparing(Map.Entry.comparingByKey()), JOBS_MAX);
-        FirstFew<Fault> failing = new FirstFew<>(
-                Comparator.comparingLong(Fault::timeNanos).reversed().thenComparing(Fault::key), JOBS_MAX);
+        TopK<FailureCause> failing = new TopK<>(
+                Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key), JOBS_MAX);
         judge.reader()
                 .glance(
                         /* onlyProblems= */ true, (job, plainState, lastRunNanos) -> {
-                            Verdict verdict =
+                            JobEvaluation verdict =
                                     plainState == null || plainState == Job.State.OVERDUE ? judge.verdict(job) : null;
                             if (verdict != null && verdict.exists()) {
                                 verdict.latestFailure().ifPresent(failing::offer);
                                 JobAlert.of(verdict).forEach(alerts::offer);
                                 verdict.next()
-                                        .map(Expectation::due)
+                                        .map(ExpectedRun::due)
                                         .filter(due -> due.isOverdue(now))
                                         .ifPresent(due ->
                                                 overdue.offer(Map.entry(job, Duration.between(due.overdueAt(), now))));
@@ -70,9 +70,9 @@ public record JobProblems(
                 ChronoUnit.NANOS.between(Instant.EPOCH, now));
     }
 
-    private static List<Map.Entry<String, Ledger>> counts(JobJudge judge) {
-        FirstFew<Map.Entry<String, Ledger>> first = new FirstFew<>(
-                Comparator.<Map.Entry<String, Ledger>>comparingLong(
+    private static List<Map.Entry<String, JobRunCounters>> counts(JobEvaluator judge) {
+        TopK<Map.Entry<String, JobRunCounters>> first = new TopK<>(
+                Comparator.<Map.Entry<String, JobRunCounters>>comparingLong(
                                 each -> -each.getValue().failedAtNanos())
                         .thenComparing(Map.Entry.comparingByKey()),
                 JOBS_MAX);

@@ -4,18 +4,18 @@ import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreeCursor;
 import dev.quorumgate.gateway.jobs.model.Job;
-import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Placeholders;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,21 +45,21 @@ final class JobReader {
     /** A few pushes within this time may be one run. They show as overdue for as long, and not for good. */
     private static final long STRETCH_SECONDS = 3600;
 
-    private final Groups view;
+    private final StateView view;
     private final Permissions client;
     private final boolean seesAll;
     private final Instant now;
     private final long nowNanos;
-    private final JobRules rules;
-    private final Silence silence;
-    private final Function<String, Optional<Due>> learnedDues = this::learnedDue;
+    private final JobPolicyFactory rules;
+    private final OverduePrefilter silence;
+    private final Function<String, Optional<DueTime>> learnedDues = this::learnedDue;
 
     // Lists ask for the jobs in their order.
     private final TreeCursor<String, PushHistory> histories;
-    private final TreeCursor<String, Ledger> ledgers;
+    private final TreeCursor<String, JobRunCounters> ledgers;
 
     /** When each job in a leaf is due by its history. Only the leaves of jobs that have pushed are computed again. */
-    private record Learned(List<Optional<Due>> due) {
+    private record Learned(List<Optional<DueTime>> due) {
         static Learned of(Leaf<String, PushHistory> leaf) {
             return new Learned(IntStream.range(0, leaf.size())
                     .mapToObj(leaf::value)
@@ -68,19 +68,19 @@ final class JobReader {
         }
     }
 
-    /** Gets a job, with its state if a {@link Glance} shows that. */
+    /** Gets a job, with its state if a {@link JobStateFastPath} shows that. */
     interface Visitor {
         void visit(String job, Job.@Nullable State state, long lastRunNanos);
     }
 
-    JobReader(Groups view, Permissions client, Instant now) {
+    JobReader(StateView view, Permissions client, Instant now) {
         this.view = view;
         this.client = client;
-        this.seesAll = client.mayAll(Right.SCRAPE);
+        this.seesAll = client.mayAll(Permission.SCRAPE);
         this.now = now;
         this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
-        this.rules = new JobRules(view.rules());
-        this.silence = new Silence(now);
+        this.rules = new JobPolicyFactory(view.rules());
+        this.silence = new OverduePrefilter(now);
         this.histories = new TreeCursor<>(view.history().jobs());
         this.ledgers = new TreeCursor<>(view.history().ledgers().byJob());
     }
@@ -94,10 +94,10 @@ final class JobReader {
         Map<String, Boolean> others = jobsBesideStoredGroups();
         Set<String> unseen = new HashSet<>(rules.document().expectedJobs());
         unseen.addAll(onlyProblems ? overdueByHistory() : List.of());
-        Glance glance = null;
+        JobStateFastPath glance = null;
         String passedOver = "";
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            GroupFacts.OfLeaf known = GroupFacts.of(leaf, rules);
+            GroupPolicy.OfLeaf known = GroupPolicy.of(leaf, rules);
             // Keys are sorted by job first.
             String lastJob = leaf.key(leaf.size() - 1).job();
             if (onlyProblems && known.plainUntil() > now.getEpochSecond()) {
@@ -112,7 +112,7 @@ final class JobReader {
                 if (glance == null
                         || !(continues || glance.job().equals(leaf.key(i).job()))) {
                     finish(glance, others, visitor);
-                    glance = new Glance(leaf.key(i).job(), known.facts().get(i), silence);
+                    glance = new JobStateFastPath(leaf.key(i).job(), known.facts().get(i), silence);
                     unseen.remove(glance.job());
                     if (glance.job().equals(passedOver)) {
                         others.put(passedOver, true);
@@ -122,12 +122,12 @@ final class JobReader {
             }
         }
         finish(glance, others, visitor);
-        others.entrySet().removeIf(job -> !job.getValue() && !Groups.hasJob(view.byKey(), job.getKey()));
+        others.entrySet().removeIf(job -> !job.getValue() && !StateView.hasJob(view.byKey(), job.getKey()));
         unseen.addAll(others.keySet());
         unseen.forEach(job -> visitor.visit(job, null, 0));
     }
 
-    private void finish(@Nullable Glance glance, Map<String, Boolean> others, Visitor visitor) {
+    private void finish(@Nullable JobStateFastPath glance, Map<String, Boolean> others, Visitor visitor) {
         if (glance != null) {
             String job = glance.job();
             visitor.visit(
@@ -140,7 +140,7 @@ final class JobReader {
     private List<String> overdueByHistory() {
         List<String> jobs = new ArrayList<>();
         for (Leaf<String, PushHistory> leaf : view.history().jobs()) {
-            List<Optional<Due>> due = leaf.derived(Learned.class, Learned::of).due;
+            List<Optional<DueTime>> due = leaf.derived(Learned.class, Learned::of).due;
             for (int i = 0; i < due.size(); i++) {
                 if (due.get(i).isPresent() && due.get(i).get().isOverdue(now)) {
                     jobs.add(leaf.key(i));
@@ -169,20 +169,20 @@ final class JobReader {
         return jobs;
     }
 
-    JobFacts read(String job, int checksMax, boolean withAllGone) {
+    JobSnapshot read(String job, int checksMax, boolean withAllGone) {
         List<GroupRuns> groups = new ArrayList<>();
-        GroupSample.Counts counts = sample(job, checksMax, withAllGone).finish(groups);
+        RelevantGroupSelector.Counts counts = sample(job, checksMax, withAllGone).finish(groups);
         RunLabels runLabels = new RunLabels(groups);
         Optional<Job.Description> ofJob = settingsOfJob(job);
         List<Check> checks = new ArrayList<>();
         runLabels.byAddress(groups).forEach((address, members) -> checks.add(Check.of(address, members, ofJob, rules)));
         checks.sort(Comparator.comparing(check -> check.key().labels()));
         checks.addAll(awaited(job, checks));
-        return facts(job, checks, runLabels.joinsGroups() ? new GroupSample.Counts(counts.stored(), 0, 0) : counts);
+        return facts(job, checks, runLabels.joinsGroups() ? new RelevantGroupSelector.Counts(counts.stored(), 0, 0) : counts);
     }
 
     /** Returns a job as if it had only this group, and the refusal from before a ping or a restore created it. */
-    JobFacts readAlone(Group group) {
+    JobSnapshot readAlone(Group group) {
         List<GroupRuns> groups = new ArrayList<>(List.of(runs(group, GroupRuns.Presence.STORED)));
         Optional.ofNullable(view.history().refused().byKey().get(group.key()))
                 .flatMap(this::refused)
@@ -191,13 +191,13 @@ final class JobReader {
         return facts(
                 job,
                 List.of(Check.of(new CheckKey(group.key()), groups, settingsOfJob(job), rules)),
-                new GroupSample.Counts(1, 0, 0));
+                new RelevantGroupSelector.Counts(1, 0, 0));
     }
 
-    private JobFacts facts(String job, List<Check> checks, GroupSample.Counts counts) {
+    private JobSnapshot facts(String job, List<Check> checks, RelevantGroupSelector.Counts counts) {
         Optional<PushHistory> history = history(job);
         Map<String, Optional<Schedule>> learned = new HashMap<>();
-        return new JobFacts(
+        return new JobSnapshot(
                 job,
                 checks,
                 counts,
@@ -208,8 +208,8 @@ final class JobReader {
                 rules.document());
     }
 
-    private GroupSample sample(String job, int checksMax, boolean withAllGone) {
-        GroupSample sample = new GroupSample(silence, checksMax, action -> {
+    private RelevantGroupSelector sample(String job, int checksMax, boolean withAllGone) {
+        RelevantGroupSelector sample = new RelevantGroupSelector(silence, checksMax, action -> {
             visit(view.byKey(), job, action);
             visit(view.history().gone().byKey(), job, action);
             refused(job).forEach(each -> action.accept(each.group(), each.facts()));
@@ -250,7 +250,7 @@ final class JobReader {
 
     /** Returns a check for each schedule that names the job, and has no group. A job whose groups were deleted has run nevertheless. */
     private List<Check> awaited(String job, List<Check> checks) {
-        List<JobRules.Naming> naming = rules.naming(job);
+        List<JobPolicyFactory.Naming> naming = rules.naming(job);
         Optional<Job.Description> stated =
                 settingsOfJob(job).filter(known -> known.settings().expectsRuns());
         if (naming.isEmpty() && stated.isEmpty()) {
@@ -264,7 +264,7 @@ final class JobReader {
         long lastOfJob =
                 TimeUnit.SECONDS.toNanos(history(job).map(PushHistory::last).orElse(0L));
         List<Check> awaited = new ArrayList<>();
-        for (JobRules.Naming rule : naming) {
+        for (JobPolicyFactory.Naming rule : naming) {
             if (keys.stream().noneMatch(rule.selector()::matches)) {
                 long last = keys.isEmpty() && naming.size() == 1
                         ? lastOfJob
@@ -304,7 +304,7 @@ final class JobReader {
                                 GroupRuns.firstRunNanos(stored) <= each.group().lastRunNanos())
                         .isEmpty())
                 .sorted(Comparator.comparingLong(each -> -each.group().lastRunNanos()))
-                .limit(Runs.KEPT)
+                .limit(RunHistory.KEPT)
                 .map(each -> runs(each.group(), GroupRuns.Presence.DELETED))
                 .toList();
     }
@@ -312,10 +312,10 @@ final class JobReader {
     /** Returns all keys under which something is known about a job, or about one of its checks. */
     List<GroupingKey> keysOf(String job, Optional<GroupingKey> address) {
         List<GroupRuns> sample = new ArrayList<>();
-        sample(job, GroupSample.LATEST_MAX, false).finish(sample);
+        sample(job, RelevantGroupSelector.LATEST_MAX, false).finish(sample);
         RunLabels runLabels = new RunLabels(sample);
         Set<GroupingKey> keys = new TreeSet<>();
-        BiConsumer<Group, GroupFacts> choose = (group, facts) -> {
+        BiConsumer<Group, GroupPolicy> choose = (group, facts) -> {
             if (address.isEmpty() || runLabels.addressOf(group.key(), facts).isNamedBy(address.get(), group.key())) {
                 keys.add(group.key());
             }
@@ -326,7 +326,7 @@ final class JobReader {
         settingsOfJob(job)
                 .filter(known -> maySee(known.key()))
                 .map(known -> Placeholders.awaited(known.key(), 0))
-                .ifPresent(group -> choose.accept(group, GroupFacts.of(group, rules)));
+                .ifPresent(group -> choose.accept(group, GroupPolicy.of(group, rules)));
         return List.copyOf(keys);
     }
 
@@ -345,19 +345,19 @@ final class JobReader {
     }
 
     private GroupRuns runs(Group group, GroupRuns.Presence presence) {
-        return new GroupRuns(group, presence, GroupFacts.of(group, rules));
+        return new GroupRuns(group, presence, GroupPolicy.of(group, rules));
     }
 
-    private void visit(SortedTree<GroupingKey, Group> groups, BiConsumer<Group, GroupFacts> action) {
+    private void visit(SortedTree<GroupingKey, Group> groups, BiConsumer<Group, GroupPolicy> action) {
         for (Leaf<GroupingKey, Group> leaf : groups) {
-            List<GroupFacts> facts = GroupFacts.of(leaf, rules).facts();
+            List<GroupPolicy> facts = GroupPolicy.of(leaf, rules).facts();
             for (int i = 0; i < leaf.size(); i++) {
                 action.accept(leaf.value(i), facts.get(i));
             }
         }
     }
 
-    private void visit(SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupFacts> action) {
+    private void visit(SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupPolicy> action) {
         if (groups.isEmpty()) {
             return;
         }
@@ -366,7 +366,7 @@ final class JobReader {
         for (Leaf<GroupingKey, Group> leaf : groups.leavesFrom(first)) {
             int from = isFirstLeaf ? leaf.ceiling(first, Comparator.naturalOrder()) : 0;
             isFirstLeaf = false;
-            List<GroupFacts> facts = GroupFacts.of(leaf, rules).facts();
+            List<GroupPolicy> facts = GroupPolicy.of(leaf, rules).facts();
             boolean fillsLeaf = leaf.key(leaf.size() - 1).job().equals(job);
             for (int i = from; i < leaf.size(); i++) {
                 if (!fillsLeaf && !leaf.key(i).job().equals(job)) {
@@ -384,15 +384,15 @@ final class JobReader {
                 .map(known -> new Job.Description(known.settings(), known.key(), known.source(), known.sinceNanos()));
     }
 
-    private Ledger ledger(String job) {
-        return Objects.requireNonNullElse(ledgers.seek(job), Ledger.EMPTY);
+    private JobRunCounters ledger(String job) {
+        return Objects.requireNonNullElse(ledgers.seek(job), JobRunCounters.EMPTY);
     }
 
     private Optional<PushHistory> history(String job) {
         return Optional.ofNullable(histories.seek(job));
     }
 
-    private Optional<Due> learnedDue(String job) {
+    private Optional<DueTime> learnedDue(String job) {
         PushHistory pushes = histories.seek(job);
         boolean hasLapsed = pushes == null
                 || (pushes.last() - pushes.first() < STRETCH_SECONDS
@@ -401,18 +401,18 @@ final class JobReader {
     }
 
     boolean maySee(GroupingKey key) {
-        return client.may(Right.SCRAPE, key);
+        return client.may(Permission.SCRAPE, key);
     }
 
     /** The history and the ledger of a job have the runs of all its groups. */
     boolean seesAllOf(String job) {
         return seesAll
-                || client.selectors(Right.SCRAPE).stream()
+                || client.selectors(Permission.SCRAPE).stream()
                         .anyMatch(selector -> selector.matchers().stream()
                                 .allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
     }
 
-    void forEachLedger(BiConsumer<String, Ledger> action) {
+    void forEachLedger(BiConsumer<String, JobRunCounters> action) {
         view.history().ledgers().byJob().forEachEntry((job, ledger) -> {
             if (seesAllOf(job)) {
                 action.accept(job, ledger);

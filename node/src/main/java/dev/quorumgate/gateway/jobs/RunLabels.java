@@ -72,9 +72,9 @@ final class RunLabels {
     Map<CheckKey, List<GroupRuns>> byAddress(List<GroupRuns> groups) {
         Map<CheckKey, List<GroupRuns>> byAddress = new HashMap<>();
         List<GroupRuns> members = new ArrayList<>();
-        GroupFacts previous = null;
+        GroupPolicy previous = null;
         for (GroupRuns each : groups) {
-            GroupFacts facts = each.facts();
+            GroupPolicy facts = each.facts();
             boolean isSameCheck = addresses.isEmpty()
                     && facts.address() != 0
                     && Objects.equals(facts, previous)
@@ -89,7 +89,7 @@ final class RunLabels {
     }
 
     /** If several lists cover a group, the latest wins. So a completed list merges the checks of an incomplete one. */
-    CheckKey addressOf(GroupingKey key, GroupFacts facts) {
+    CheckKey addressOf(GroupingKey key, GroupPolicy facts) {
         JobPolicy policy = facts.policy();
         if (policy.eachGroup() || policy.ofRules().runLabels().isPresent()) {
             return ownAddress(key, facts);
@@ -117,14 +117,14 @@ final class RunLabels {
                 : CheckKey.without(key, names);
     }
 
-    private CheckKey without(GroupingKey key, GroupFacts facts, List<String> names) {
+    private CheckKey without(GroupingKey key, GroupPolicy facts, List<String> names) {
         return names.equals(facts.policy().runLabels().orElse(null))
                 ? ownAddress(key, facts)
                 : CheckKey.without(key, names);
     }
 
     /** Returns the address by the group's own settings. */
-    private CheckKey ownAddress(GroupingKey key, GroupFacts facts) {
+    private CheckKey ownAddress(GroupingKey key, GroupPolicy facts) {
         return facts.address() == 0
                 ? new CheckKey(key)
                 : byHash.computeIfAbsent(facts.address(), any -> CheckKey.of(key, facts.policy()));

@@ -6,7 +6,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * of a nightly one. The state machine knows no addresses, so these can change in any release.
  */
 public record RunPruner(
-        Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+        Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
     public static final long PAUSE_MILLIS = 60_000;
 
     /** Fewer are not worth an entry of the log. */
@@ -45,7 +45,7 @@ public record RunPruner(
 
     /** Is to be called after each pause. It waits for its command. */
     public void run(Instant now) {
-        Groups view = latest.get();
+        StateView view = latest.get();
         if (view.format() < LogFormat.CHECKS || !leads.getAsBoolean()) {
             return;
         }
@@ -54,7 +54,7 @@ public record RunPruner(
         JobReader reader = new JobReader(view, Permissions.ALL, now);
         for (String job : needless.stream().map(GroupingKey::job).distinct().toList()) {
             forEachNeeded(
-                    new Verdict(reader.read(job, GroupSample.LATEST_MAX, /* withAllGone= */ true), now),
+                    new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllGone= */ true), now),
                     needless::remove);
         }
         try {
@@ -71,7 +71,7 @@ public record RunPruner(
         }
     }
 
-    private static void forEachNeeded(Verdict verdict, Consumer<GroupingKey> action) {
+    private static void forEachNeeded(JobEvaluation verdict, Consumer<GroupingKey> action) {
         List<CheckRuns> latestFirst = new ArrayList<>(verdict.checks());
         latestFirst.sort(
                 Comparator.comparingLong(check -> -check.check().latest().latestNanos()));
@@ -87,12 +87,12 @@ public record RunPruner(
                             || check.check().stated().isPresent());
             boolean isLastToState = !Check.stating(check.check().groups()).isEmpty()
                     && statedPlans.add(check.policy().plan());
-            if (seen.merge(List.of(check.family(), check.isOneOff()), 1, Integer::sum) <= RunStrip.LENGTH
+            if (seen.merge(List.of(check.family(), check.isOneOff()), 1, Integer::sum) <= RunTimeline.LENGTH
                     || isLastToState
                     || isLasting
                     || age / (2 * INTERVALS_KEPT) < check.gapNanos()
                     || verdict.failureOf(check).isPresent()
-                    || verdict.expectationOf(check).filter(Expectation::isOwn).isPresent()) {
+                    || verdict.expectationOf(check).filter(ExpectedRun::isOwn).isPresent()) {
                 forEachNeeded(check, action);
             }
         }
@@ -102,7 +102,7 @@ public record RunPruner(
     private static void forEachNeeded(CheckRuns check, Consumer<GroupingKey> action) {
         List<GroupRuns> groups = check.check().groups();
         groups.stream()
-                .skip(Math.max(0, groups.size() - RunStrip.LENGTH))
+                .skip(Math.max(0, groups.size() - RunTimeline.LENGTH))
                 .map(GroupRuns::key)
                 .forEach(action);
         Map<List<?>, GroupingKey> lastResults = new HashMap<>();

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import java.util.List;
@@ -35,6 +35,6 @@ public record ExportResult(
     boolean isForbidden() {
         return points > 0
                 && refused.count() == points
-                && refusals.stream().allMatch(each -> each.reason() == Reason.FORBIDDEN);
+                && refusals.stream().allMatch(each -> each.reason() == RefusalReason.FORBIDDEN);
     }
 }

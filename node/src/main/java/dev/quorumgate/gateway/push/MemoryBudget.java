@@ -1,8 +1,8 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.HeapPlan;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,8 +32,8 @@ public final class MemoryBudget {
     private record Waiting(Share share, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> turn) {}
 
     /** Creates the budget for bodies that are parsed. */
-    public static MemoryBudget forParsing(HeapPlan plan) {
-        return new MemoryBudget(plan.bytesOf(HeapPlan.Part.PARSING), plan.parsedAloneBytes());
+    public static MemoryBudget forParsing(HeapBudgets plan) {
+        return new MemoryBudget(plan.bytesOf(HeapBudgets.Part.PARSING), plan.parsedAloneBytes());
     }
 
     /** @param aloneMax what a single request may use */
@@ -69,7 +69,7 @@ public final class MemoryBudget {
             long wanted = needed + bytes;
             if (wanted > aloneMax) {
                 throw new RequestException(
-                        Reason.TOO_LARGE,
+                        RefusalReason.TOO_LARGE,
                         "the request may need " + wanted + " bytes of memory, and this node allows " + aloneMax
                                 + " per request; push less at a time, or give the node more memory ("
                                 + Alarm.HEAP_SETTING + ")");
@@ -128,7 +128,7 @@ public final class MemoryBudget {
 
         private RequestException shortage() {
             return new RequestException(
-                    Reason.UNAVAILABLE,
+                    RefusalReason.UNAVAILABLE,
                     "other requests are using " + (shared.used - (pool == shared ? own : 0))
                             + " bytes of memory for their bodies; try again soon");
         }

@@ -23,9 +23,9 @@ final class MultiPush {
         this.failure = failure;
     }
 
-    static MultiPush of(List<PushPart> parts, Function<PushPart, Command> parser) {
+    static MultiPush of(List<MultiPushItem> parts, Function<MultiPushItem, Command> parser) {
         List<Command.Push> pushes = new ArrayList<>();
-        for (PushPart part : parts) {
+        for (MultiPushItem part : parts) {
             try {
                 Command command = parser.apply(part);
                 if (command instanceof Command.RecordFailure failure) {

@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -76,7 +76,7 @@ final class ParseLimits {
                 T parsed = parser.get();
                 if (share.wasShort()) { // the parser of an export keeps refusals in its result
                     throw new RequestException(
-                            Reason.UNAVAILABLE, "other requests are using the memory reserved for request bodies");
+                            RefusalReason.UNAVAILABLE, "other requests are using the memory reserved for request bodies");
                 }
                 return parsed;
             }
@@ -108,7 +108,7 @@ final class ParseLimits {
             size = new PushResult.Size(size.families() + families, size.series() + metrics);
             if (each * metrics > labelBytesMax - labelBytes) {
                 throw new RequestException(
-                        Reason.TOO_LARGE,
+                        RefusalReason.TOO_LARGE,
                         "the grouping labels have " + each + " bytes, on each of " + metrics + " metrics"
                                 + (labelBytes == 0 ? "" : ", after " + labelBytes + " bytes in the preceding pushes")
                                 + "; the total is limited to " + labelBytesMax

@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,10 +64,10 @@ public record Ping(
             return "";
         }
         try (InputStream bytes = body.stream()) {
-            bytes.skipNBytes(Math.max(0, body.length() - BYTES_PER_CHARACTER_MAX * Pings.OUTPUT_LENGTH_MAX));
+            bytes.skipNBytes(Math.max(0, body.length() - BYTES_PER_CHARACTER_MAX * PingHistory.OUTPUT_LENGTH_MAX));
             String sent = body.length() == 0 ? message : new String(bytes.readAllBytes(), StandardCharsets.UTF_8);
             String text = sent.replaceAll("\r\n?", "\n");
-            return Utf16.tail(UNREADABLE.matcher(text).replaceAll(""), Pings.OUTPUT_LENGTH_MAX);
+            return Utf16.tail(UNREADABLE.matcher(text).replaceAll(""), PingHistory.OUTPUT_LENGTH_MAX);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Hint;
@@ -24,14 +24,14 @@ public sealed interface PushResult {
      */
     record Accepted(List<GroupingKey> keys, Optional<Hint> hint, Size size) implements PushResult {}
 
-    /** No push of the request was stored, unless the reason is {@link Reason#OUTCOME_UNKNOWN}. */
+    /** No push of the request was stored, unless the reason is {@link RefusalReason#OUTCOME_UNKNOWN}. */
     record Refused(RequestException refusal, Size size) implements PushResult {
 
         Refused(RequestException refusal) {
             this(refusal, Size.NONE);
         }
 
-        public Reason reason() {
+        public RefusalReason reason() {
             return refusal.reason();
         }
 

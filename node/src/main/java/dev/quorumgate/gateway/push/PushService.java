@@ -1,14 +1,14 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.cluster.log.GroupsReader;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.ByteBuilder;
@@ -20,15 +20,15 @@ import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.metrics.parse.otlp.ExportedResource;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LimitExceededException;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +48,7 @@ import java.util.function.IntConsumer;
  */
 public final class PushService {
     private final PushSettings settings;
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final CommandAppender appender;
     private final ParseLimits limits;
     private final BodyLimit bodyLimit;
@@ -60,7 +60,7 @@ public final class PushService {
      */
     public PushService(
             PushSettings settings,
-            GroupsReader reader,
+            StateReader reader,
             CommandAppender appender,
             MemoryBudget memory,
             Optional<PushMonitor> monitor) {
@@ -68,7 +68,7 @@ public final class PushService {
         this.reader = reader;
         this.appender = appender;
         this.limits = new ParseLimits(memory, settings.bodyBytesMax());
-        this.bodyLimit = BodyLimit.of(settings.bodyBytesMax(), HeapPlan.ofThisProcess());
+        this.bodyLimit = BodyLimit.of(settings.bodyBytesMax(), HeapBudgets.ofThisProcess());
         this.refusals = new RefusalRecorder(reader, appender.log(), settings.names(), monitor);
     }
 
@@ -110,7 +110,7 @@ public final class PushService {
     /** Stores the ping, and then fails with the refusal of its body. */
     private static CompletableFuture<String> withoutOutput(
             RequestException ofBody, Function<String, CompletableFuture<PushResult>> append) {
-        if (ofBody.reason() == Reason.UNAVAILABLE) {
+        if (ofBody.reason() == RefusalReason.UNAVAILABLE) {
             throw ofBody; // the client repeats it
         }
         return append.apply("(the output could not be read: " + ofBody.text() + ")")
@@ -124,13 +124,13 @@ public final class PushService {
         try {
             PushCommands.checkKey(key, settings.rules());
         } catch (LimitExceededException e) {
-            throw new RequestException(Reason.PUSH_LIMIT, String.valueOf(e.getMessage()));
+            throw new RequestException(RefusalReason.PUSH_LIMIT, String.valueOf(e.getMessage()));
         }
     }
 
     private CompletableFuture<Void> requireRight(Client client, GroupingKey key) {
-        return Access.current(reader, client, rights -> rights.may(Right.PUSH, key))
-                .thenAccept(rights -> Access.refuse(rights.denial(Right.PUSH, key)));
+        return AccessControl.current(reader, client, rights -> rights.may(Permission.PUSH, key))
+                .thenAccept(rights -> AccessControl.refuse(rights.denial(Permission.PUSH, key)));
     }
 
     /** Returns the result that a push would have now, and stores nothing. */
@@ -189,7 +189,7 @@ public final class PushService {
         } catch (MalformedPushException e) {
             throw malformed(e);
         } catch (LimitExceededException e) {
-            throw RequestException.likeThePushgateway(Reason.PUSH_LIMIT, String.valueOf(e.getMessage()));
+            throw RequestException.likeThePushgateway(RefusalReason.PUSH_LIMIT, String.valueOf(e.getMessage()));
         }
     }
 
@@ -209,7 +209,7 @@ public final class PushService {
     }
 
     /** Stores pushes to several groups: all of them, or none. */
-    public CompletableFuture<PushResult> pushAll(Client client, RawBody body, PushPart.Reader parts) {
+    public CompletableFuture<PushResult> pushAll(Client client, RawBody body, MultiPushItem.Reader parts) {
         ParseLimits.Usage usage = limits.usageOf(client);
         return commands(client, body, parts, usage)
                 .thenCompose(all -> appender.append(client, all.command())
@@ -219,23 +219,23 @@ public final class PushService {
     }
 
     /** Returns the commands that {@link #pushAll} would append, for {@link #dryRunAll}. Fails with {@link RequestException}. */
-    public CompletableFuture<List<Command.Push>> prepareAll(Client client, RawBody body, PushPart.Reader parts) {
+    public CompletableFuture<List<Command.Push>> prepareAll(Client client, RawBody body, MultiPushItem.Reader parts) {
         return commands(client, body, parts, limits.usageOf(client)).thenApply(MultiPush::pushes);
     }
 
     /** Applies pushes to a current view, and stores nothing. */
-    public DryRun dryRunAll(Client client, Groups view, List<Command.Push> pushes) {
+    public DryRun dryRunAll(Client client, StateView view, List<Command.Push> pushes) {
         Permissions rights = client.permissions(view);
-        pushes.forEach(push -> Access.refuse(rights.denial(Right.PUSH, push.key())));
-        Transition step = CommandExecutor.tried(view, new Command.PushGroups(pushes));
+        pushes.forEach(push -> AccessControl.refuse(rights.denial(Permission.PUSH, push.key())));
+        StateTransition step = CommandExecutor.tried(view, new Command.PushGroups(pushes));
         return new DryRun(pushes, step.outcomes().get(0), view, step.next());
     }
 
     private CompletableFuture<MultiPush> commands(
-            Client client, RawBody body, PushPart.Reader parts, ParseLimits.Usage usage) {
-        return Access.current(reader, client, rights -> rights.mayAll(Right.PUSH))
+            Client client, RawBody body, MultiPushItem.Reader parts, ParseLimits.Usage usage) {
+        return AccessControl.current(reader, client, rights -> rights.mayAll(Permission.PUSH))
                 .thenCompose(rights -> {
-                    Access.refuse(rights.denialForAny(Right.PUSH));
+                    AccessControl.refuse(rights.denialForAny(Permission.PUSH));
                     return body.read()
                             .get()
                             .thenCompose(bytes -> usage.parse(
@@ -246,7 +246,7 @@ public final class PushService {
                 });
     }
 
-    private List<PushPart> read(PushPart.Reader parts, PushBody body) {
+    private List<MultiPushItem> read(MultiPushItem.Reader parts, PushBody body) {
         try {
             return parts.read(body.stream(), settings.bodyBytesMax());
         } catch (InvalidParameterException e) {
@@ -254,9 +254,9 @@ public final class PushService {
         }
     }
 
-    private Command commandOfPart(Client client, Permissions rights, PushPart part, ParseLimits.Usage usage) {
+    private Command commandOfPart(Client client, Permissions rights, MultiPushItem part, ParseLimits.Usage usage) {
         // The right comes first, so that no other refusal is listed under the job of somebody else.
-        RefusedPush.keyOf(part.labels()).ifPresent(key -> Access.refuse(rights.denial(Right.PUSH, key)));
+        RefusedPush.keyOf(part.labels()).ifPresent(key -> AccessControl.refuse(rights.denial(Permission.PUSH, key)));
         Push push = part.checked(settings.names());
         usage.take(part.body().length);
         return command(client, push, PushBody.of(part.body()), usage);
@@ -272,11 +272,11 @@ public final class PushService {
 
     private CompletableFuture<ExportResult> storeAll(Client client, OtlpEncoding encoding, RawBody body) {
         ParseLimits.Usage usage = limits.usageOf(client);
-        return Access.current(
+        return AccessControl.current(
                         reader,
                         client,
-                        rights -> rights.denialForAny(Right.PUSH).isEmpty())
-                .thenAccept(rights -> Access.refuse(rights.denialForAny(Right.PUSH)))
+                        rights -> rights.denialForAny(Permission.PUSH).isEmpty())
+                .thenAccept(rights -> AccessControl.refuse(rights.denialForAny(Permission.PUSH)))
                 .thenCompose(allowed -> body.read().get())
                 .thenCompose(bytes -> usage.parse(
                         bytes, () -> resources(client, encoding, decode(client, bytes, body, usage::takeBody), usage)))
@@ -337,6 +337,6 @@ public final class PushService {
     }
 
     private static RequestException malformed(MalformedPushException e) {
-        return new RequestException(Reason.MALFORMED, String.valueOf(e.getMessage()));
+        return new RequestException(RefusalReason.MALFORMED, String.valueOf(e.getMessage()));
     }
 }

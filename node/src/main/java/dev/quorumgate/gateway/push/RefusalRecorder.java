@@ -1,24 +1,24 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -44,25 +44,25 @@ final class RefusalRecorder {
     private static final int KEY_BYTES_MAX = 1000;
 
     /** The others are no fault of the job, or the client may not push to the group. */
-    private static final Set<Reason> FAULTS = EnumSet.of(
-            Reason.MALFORMED,
-            Reason.PUSH_LIMIT,
-            Reason.TOO_LARGE,
-            Reason.INCONSISTENT,
-            Reason.NOT_ADDABLE,
-            Reason.KEY_REUSED,
-            Reason.STORE_LIMIT,
-            Reason.RULE_LIMIT,
-            Reason.GROUP_TOO_LARGE);
+    private static final Set<RefusalReason> FAULTS = EnumSet.of(
+            RefusalReason.MALFORMED,
+            RefusalReason.PUSH_LIMIT,
+            RefusalReason.TOO_LARGE,
+            RefusalReason.INCONSISTENT,
+            RefusalReason.NOT_ADDABLE,
+            RefusalReason.KEY_REUSED,
+            RefusalReason.STORE_LIMIT,
+            RefusalReason.RULE_LIMIT,
+            RefusalReason.GROUP_TOO_LARGE);
 
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final CommandLog log;
     private final NameRules names;
     private final Optional<PushMonitor> monitor;
     private final RateLimit ofUser = new RateLimit(Duration.ofMillis(50), 500, System::nanoTime);
     private final RateLimit ofJob = new RateLimit(Duration.ofMillis(500), 100, System::nanoTime);
 
-    RefusalRecorder(GroupsReader reader, CommandLog log, NameRules names, Optional<PushMonitor> monitor) {
+    RefusalRecorder(StateReader reader, CommandLog log, NameRules names, Optional<PushMonitor> monitor) {
         this.reader = reader;
         this.log = log;
         this.names = names;
@@ -108,8 +108,8 @@ final class RefusalRecorder {
         Optional<GroupingKey> key = refusal.key()
                 .filter(each -> (each.encoded().length <= KEY_BYTES_MAX
                                 || reader.latest().byKey().get(each) != null)
-                        && PushPart.improperName(each.names(), names).isEmpty()
-                        && client.permissions(reader.latest()).may(Right.PUSH, each));
+                        && MultiPushItem.improperName(each.names(), names).isEmpty()
+                        && client.permissions(reader.latest()).may(Permission.PUSH, each));
         if (key.isEmpty()) {
             return CompletableFuture.completedFuture(result);
         }
@@ -119,7 +119,7 @@ final class RefusalRecorder {
         CompletableFuture<Boolean> isKnown = has(reader.latest(), note)
                 ? reader.linearizable().thenApply(view -> has(view, note))
                 : CompletableFuture.completedFuture(false);
-        Moment begun = Moment.now();
+        SuspendAwareInstant begun = SuspendAwareInstant.now();
         return isKnown.thenCompose(known -> known || !admits(client, note)
                         ? CompletableFuture.completedFuture(Outcome.ACCEPTED)
                         : log.append(client.signed(note), () -> !begun.isPast(WAIT)))
@@ -131,7 +131,7 @@ final class RefusalRecorder {
         return ofJob.tryAcquire(List.of(client.userNames(), note.key().job())) && ofUser.tryAcquire(client.userNames());
     }
 
-    private static boolean has(Groups view, Command.NoteRefusal note) {
+    private static boolean has(StateView view, Command.NoteRefusal note) {
         GroupingKey key = view.rules()
                 .document()
                 .aggregationOf(note.key())

@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.ExportingProcess;
@@ -14,7 +14,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.ExportCommands;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class ResourceExport {
             PushSettings settings,
             ParseLimits.Usage usage) {
         boolean isTooLong = rules.tooLong(GroupingKey.ofJob(resource.job())).isPresent();
-        List<String> labels = isTooLong ? List.of() : rules.resourceLabelsOf(resource.job(), Matching.DIRECT);
+        List<String> labels = isTooLong ? List.of() : rules.resourceLabelsOf(resource.job(), SelectorMatcher.DIRECT);
         this.key = resource.key(labels);
         this.points = resource.points();
 
@@ -92,7 +92,7 @@ final class ResourceExport {
 
     /** Appends the commands. The future fails with {@link RequestException} if the sender has to repeat the export. */
     CompletableFuture<ExportResult> store(Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<ExportResult> all = CompletableFuture.completedFuture(refusing(Reason.MALFORMED, refused, 0));
+        CompletableFuture<ExportResult> all = CompletableFuture.completedFuture(refusing(RefusalReason.MALFORMED, refused, 0));
         for (Command.Export command : commands) {
             long size = command.metrics().stream()
                     .mapToLong(metric -> metric.family().metricCount())
@@ -114,14 +114,14 @@ final class ResourceExport {
     private ExportResult resultOf(Outcome outcome, long size) {
         if (outcome instanceof Outcome.Outdated) {
             throw new RequestException(
-                    Reason.UNAVAILABLE, "not stored, because the rules have just changed; send it again");
+                    RefusalReason.UNAVAILABLE, "not stored, because the rules have just changed; send it again");
         }
         if (outcome instanceof Outcome.Exported exported) {
-            return refusing(Reason.of(exported.cause()), exported.refused(), exported.forgotten())
+            return refusing(RefusalReason.of(exported.cause()), exported.refused(), exported.forgotten())
                     .plus(new ExportResult(0, RefusedPoints.NONE, 0, List.of(), exported.warnings()));
         }
         return outcome instanceof Outcome.Rejected rejected
-                ? refusing(Reason.of(rejected.cause()), RefusedPoints.NONE.plus(size, rejected.reason()), 0)
+                ? refusing(RefusalReason.of(rejected.cause()), RefusedPoints.NONE.plus(size, rejected.reason()), 0)
                 : ExportResult.EMPTY;
     }
 
@@ -133,7 +133,7 @@ final class ResourceExport {
         return refusing(refusal.reason(), RefusedPoints.NONE.plus(size, refusal.text()), 0);
     }
 
-    private ExportResult refusing(Reason reason, RefusedPoints lost, long forgotten) {
+    private ExportResult refusing(RefusalReason reason, RefusedPoints lost, long forgotten) {
         return lost.isEmpty()
                 ? ExportResult.EMPTY
                 : new ExportResult(0, lost, forgotten, List.of(refusal(reason, lost)), List.of());
@@ -152,7 +152,7 @@ final class ResourceExport {
                 Warning.distinct(process.warnings(), parts.warnings()));
     }
 
-    private PushResult.Refused refusal(Reason reason, RefusedPoints lost) {
+    private PushResult.Refused refusal(RefusalReason reason, RefusedPoints lost) {
         return new PushResult.Refused(new RequestException(reason, lost.text()).about(key));
     }
 }

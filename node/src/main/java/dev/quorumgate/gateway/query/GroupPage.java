@@ -1,9 +1,9 @@
 package dev.quorumgate.gateway.query;
 
-import dev.quorumgate.common.tree.FirstFew;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.common.tree.TopK;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ public record GroupPage(
         List<Group> groups, long total, long before, Optional<String> previousCursor, Optional<String> nextCursor) {
     private record Placed(GroupOrder.Place place, Group group) {}
 
-    public static GroupPage of(Groups view, GroupQuery query) throws TooMuchToMatchException {
+    public static GroupPage of(StateView view, GroupQuery query) throws SelectorTooExpensiveException {
         return of(query.groups(view), query);
     }
 
@@ -35,8 +35,8 @@ public record GroupPage(
         Comparator<Placed> byPlace = Comparator.comparing(Placed::place, order);
         // One more than a page in both directions shows whether another page follows.
         int limit = query.limit();
-        FirstFew<Placed> after = new FirstFew<>(byPlace, limit + 1);
-        FirstFew<Placed> before = new FirstFew<>(byPlace.reversed(), limit + 1);
+        TopK<Placed> after = new TopK<>(byPlace, limit + 1);
+        TopK<Placed> before = new TopK<>(byPlace.reversed(), limit + 1);
         long beforeCount = 0;
         for (Group group : matching) {
             GroupOrder.Place place = query.order().place(group);
@@ -57,6 +57,6 @@ public record GroupPage(
     }
 
     private static Optional<String> cursor(Placed placed, GroupQuery query) {
-        return Optional.of(Cursors.format(placed.place, query.order()));
+        return Optional.of(PageCursors.format(placed.place, query.order()));
     }
 }

@@ -5,9 +5,9 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +25,7 @@ import java.util.Optional;
 public record GroupQuery(
         GroupSelector selector,
         String text,
-        Search search,
+        SearchQuery search,
         GroupOrder order,
         int limit,
         Optional<GroupOrder.Place> cursor) {
@@ -35,7 +35,7 @@ public record GroupQuery(
 
     /** The parameters that {@link #of} reads. */
     private static final String[] KNOWN = {
-        SelectorParser.PARAMETER, "q", "sort", "order", "limit", "cursor", Search.PARAMETER
+        SelectorParser.PARAMETER, "q", "sort", "order", "limit", "cursor", SearchQuery.PARAMETER
     };
 
     public static String[] parameters() {
@@ -56,10 +56,10 @@ public record GroupQuery(
         return new GroupQuery(
                 SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)),
                 text.toLowerCase(Locale.ROOT),
-                Search.of(parameters),
+                SearchQuery.of(parameters),
                 order,
                 (int) parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
-                cursor.isPresent() ? Optional.of(Cursors.parse(cursor.get(), order)) : Optional.empty());
+                cursor.isPresent() ? Optional.of(PageCursors.parse(cursor.get(), order)) : Optional.empty());
     }
 
     /**
@@ -70,7 +70,7 @@ public record GroupQuery(
     public static GroupQuery of(GroupSelector selector, String sort, int limit) throws InvalidParameterException {
         Parameters parameters = Parameters.of(sort.isEmpty() ? Map.of() : Map.of("sort", List.of(sort)), "sort");
         GroupOrder.Sort by = parameters.word("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
-        return new GroupQuery(selector, "", Search.ALL, new GroupOrder(by, by.usual()), limit, Optional.empty());
+        return new GroupQuery(selector, "", SearchQuery.ALL, new GroupOrder(by, by.usual()), limit, Optional.empty());
     }
 
     /** Returns the same query for another page. */
@@ -81,13 +81,13 @@ public record GroupQuery(
                 search,
                 order,
                 limit,
-                other.isPresent() ? Optional.of(Cursors.parse(other.get(), order)) : Optional.empty());
+                other.isPresent() ? Optional.of(PageCursors.parse(other.get(), order)) : Optional.empty());
     }
 
     /** Returns the groups of all pages, in the order of their keys. */
-    public List<Group> groups(Groups view) throws TooMuchToMatchException {
+    public List<Group> groups(StateView view) throws SelectorTooExpensiveException {
         List<Group> matching = search.groups(view);
-        Selections.retain(matching, selector);
+        SelectorExecutor.retain(matching, selector);
         matching.removeIf(group -> !text.isEmpty() && !hasText(group.key()));
         return matching;
     }

@@ -1,12 +1,12 @@
 package dev.quorumgate.gateway.query;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import java.util.Optional;
 
 /**
@@ -14,18 +14,18 @@ import java.util.Optional;
  *
  * @param job name of the only job; empty for all
  */
-public record JobQuery(String job, Search search, Optional<Job.State> state, JobOrder order, long offset, long limit) {
+public record JobQuery(String job, SearchQuery search, Optional<Job.State> state, JobOrder order, long offset, long limit) {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
 
     public static String[] parameters() {
-        return new String[] {"job", Search.PARAMETER, "state", "sort", "order", "offset", "limit"};
+        return new String[] {"job", SearchQuery.PARAMETER, "state", "sort", "order", "offset", "limit"};
     }
 
     public static JobQuery of(Parameters parameters) throws InvalidParameterException {
         return new JobQuery(
                 parameters.one("job").orElse(""),
-                Search.of(parameters),
+                SearchQuery.of(parameters),
                 parameters.word("state", Job.State.class),
                 orderOf(parameters),
                 parameters.number("offset", 0, Integer.MAX_VALUE).orElse(0),
@@ -41,13 +41,13 @@ public record JobQuery(String job, Search search, Optional<Job.State> state, Job
     }
 
     /** Returns the selected jobs of all pages. */
-    public JobList jobs(JobJudge judge) {
+    public JobList jobs(JobEvaluator judge) {
         try {
             return JobList.of(
                             judge, JobSearch.names(search, judge).and(name -> job.isEmpty() || job.equals(name)), order)
                     .in(state);
-        } catch (TooMuchToMatchException | InvalidParameterException e) {
-            throw RequestException.invalid(Search.PARAMETER, String.valueOf(e.getMessage()));
+        } catch (SelectorTooExpensiveException | InvalidParameterException e) {
+            throw RequestException.invalid(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 }

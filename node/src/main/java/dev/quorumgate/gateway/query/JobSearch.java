@@ -2,18 +2,18 @@ package dev.quorumgate.gateway.query;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Placeholders;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,26 +29,26 @@ public final class JobSearch {
     /** A list needs less memory than a set, and there may be as many jobs as groups. */
     private final List<String> found = new ArrayList<>();
 
-    private JobSearch(Search search, Rules rules) {
+    private JobSearch(SearchQuery search, Rules rules) {
         this.rules = rules;
         this.selection = new Selection(search.selector(), Selection.STEPS_MAX);
         this.words = new WordMatcher(search.words());
     }
 
     /** Returns a test for the name of a job. */
-    public static Predicate<String> names(Search search, JobJudge judge)
-            throws TooMuchToMatchException, InvalidParameterException {
+    public static Predicate<String> names(SearchQuery search, JobEvaluator judge)
+            throws SelectorTooExpensiveException, InvalidParameterException {
         if (search.isEmpty()) {
             return any -> true;
         }
         JobSearch jobs = new JobSearch(search, judge.view().rules().document());
         List<String> sorted =
-                search.selector().programSize() > 0 ? Selections.alone(() -> jobs.find(judge)) : jobs.find(judge);
+                search.selector().programSize() > 0 ? SelectorExecutor.alone(() -> jobs.find(judge)) : jobs.find(judge);
         return name -> Collections.binarySearch(sorted, name) >= 0;
     }
 
-    private List<String> find(JobJudge judge) throws TooMuchToMatchException {
-        Groups view = judge.view();
+    private List<String> find(JobEvaluator judge) throws SelectorTooExpensiveException {
+        StateView view = judge.view();
         offerAll(view.byKey());
         offerAll(view.history().gone().byKey());
         for (GroupingKey key : keysWithoutGroup(view)) {
@@ -60,7 +60,7 @@ public final class JobSearch {
         return found;
     }
 
-    private List<GroupingKey> keysWithoutGroup(Groups view) {
+    private List<GroupingKey> keysWithoutGroup(StateView view) {
         List<GroupingKey> keys = new ArrayList<>();
         view.history().refused().byKey().forEachEntry((key, entry) -> keys.add(key));
         view.history()
@@ -85,7 +85,7 @@ public final class JobSearch {
                 .anyMatch(group -> counts.test(group) && selector.matches(group.key()));
     }
 
-    private void offerAll(SortedTree<GroupingKey, Group> groups) throws TooMuchToMatchException {
+    private void offerAll(SortedTree<GroupingKey, Group> groups) throws SelectorTooExpensiveException {
         for (Leaf<GroupingKey, Group> leaf : groups) {
             for (int i = 0; i < leaf.size(); i++) {
                 offer(leaf.value(i));
@@ -93,14 +93,14 @@ public final class JobSearch {
         }
     }
 
-    private void offer(Group group) throws TooMuchToMatchException {
+    private void offer(Group group) throws SelectorTooExpensiveException {
         String job = group.key().job();
         if (!found.isEmpty() && found.get(found.size() - 1).equals(job)) {
             return;
         }
         // A matcher takes the first label of its name, so those of the rule win.
         List<Label> labels = new ArrayList<>(
-                rules.first(group.key(), Rule::labels, Matching.DIRECT).orElse(List.of()));
+                rules.first(group.key(), Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()));
         labels.addAll(group.key().labels());
         if (selection.chooses(labels) && words.matches(group, labels)) {
             found.add(job);

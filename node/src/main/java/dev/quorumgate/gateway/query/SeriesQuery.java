@@ -6,18 +6,18 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.SelectorParser;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -91,15 +91,15 @@ public final class SeriesQuery {
     }
 
     /** Returns the series that match; empty if there is no such group. */
-    public Optional<Found> find(Groups view) throws InvalidParameterException {
+    public Optional<Found> find(StateView view) throws InvalidParameterException {
         for (GroupingKey reading : key.readings()) {
             Group group = view.byKey().get(reading);
             if (group != null) {
                 refusePartOfDistribution(group);
                 try {
                     boolean hasPatterns = ofNames.programSize() + ofLabels.programSize() > 0;
-                    return Optional.of(hasPatterns ? Selections.alone(() -> find(group)) : find(group));
-                } catch (TooMuchToMatchException e) {
+                    return Optional.of(hasPatterns ? SelectorExecutor.alone(() -> find(group)) : find(group));
+                } catch (SelectorTooExpensiveException e) {
                     throw invalid(
                             "the patterns take too long to match the series of this group; use simpler patterns, or add a metric name or an equality matcher, which are evaluated first");
                 }
@@ -108,11 +108,11 @@ public final class SeriesQuery {
         return Optional.empty();
     }
 
-    private Found find(Group group) throws TooMuchToMatchException, InvalidParameterException {
+    private Found find(Group group) throws SelectorTooExpensiveException, InvalidParameterException {
         Selection byName = new Selection(ofNames, Selection.STEPS_MAX);
         Selection byLabels = new Selection(ofLabels, Selection.STEPS_MAX);
         boolean isWhole = labelNames.isEmpty() && !isExact;
-        SeriesChoice choice = new SeriesChoice(group.key());
+        SeriesChangeBuilder choice = new SeriesChangeBuilder(group.key());
         List<Metric> metrics = new ArrayList<>();
         List<Series> series = new ArrayList<>();
         long bytes = 0;

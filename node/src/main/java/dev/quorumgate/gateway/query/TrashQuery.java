@@ -5,11 +5,11 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Trash;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * @param deletion id of one deletion
  * @param maxAgeSeconds only deletions that are at most this old
  */
-public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxAgeSeconds) {
+public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong maxAgeSeconds) {
     public static final String DELETION = "deletion";
     public static final String MAX_AGE = "max_age_seconds";
 
@@ -62,7 +62,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
 
     public static TrashQuery of(Parameters parameters) throws InvalidParameterException {
         return new TrashQuery(
-                Search.of(parameters),
+                SearchQuery.of(parameters),
                 parameters.number(DELETION, 1, Long.MAX_VALUE),
                 parameters.number(MAX_AGE, 1, Trash.RETENTION.toSeconds()));
     }
@@ -79,7 +79,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
      * @param seriesDeletions the latest first
      */
     public record Found(
-            List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions, JumpingTotals jumps) {
+            List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions, RestoreSpikeCheck jumps) {
         public long series() {
             return seriesDeletions.stream().mapToLong(SeriesDeletion::series).sum();
         }
@@ -89,13 +89,13 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
         }
     }
 
-    public Found find(Groups view, Instant now) throws TooMuchToMatchException {
+    public Found find(StateView view, Instant now) throws SelectorTooExpensiveException {
         Selection selection = new Selection(search.selector(), Selection.STEPS_MAX);
         WordMatcher words = new WordMatcher(search.words());
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
         SortedMap<Long, Deletion> byId = new TreeMap<>(Comparator.reverseOrder());
         int pushedAgain = 0;
-        JumpingTotals jumps = new JumpingTotals(new TreeMap<>());
+        RestoreSpikeCheck jumps = new RestoreSpikeCheck(new TreeMap<>());
         for (Leaf<GroupingKey, DeletedGroup> leaf : view.history().trash().byKey()) {
             for (int i = 0; i < leaf.size(); i++) {
                 DeletedGroup group = leaf.value(i);
@@ -129,7 +129,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
     }
 
     /** During an upgrade from log format 8, a restore still skips each group that has a newer push. */
-    private static boolean isPushedAgain(Groups view, DeletedGroup deleted, Group present) {
+    private static boolean isPushedAgain(StateView view, DeletedGroup deleted, Group present) {
         return view.format() < LogFormat.CHECKS
                 ? present.wasPushed()
                 : deleted.isReplacedBy(present, present.isSum(view.rules().document()));

@@ -4,7 +4,7 @@ import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -67,7 +67,7 @@ public record Client(
     }
 
     /** The rights of this client under the rules of a view. */
-    public Permissions permissions(Groups view) {
+    public Permissions permissions(StateView view) {
         return isOperator ? Permissions.ALL : Permissions.of(view.rules().document(), userNames);
     }
 

@@ -1,15 +1,15 @@
 package dev.quorumgate.gateway.request;
 
-import dev.quorumgate.cluster.log.AbandonedException;
+import dev.quorumgate.cluster.log.CommandAbandonedException;
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.CommandSteps;
+import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.TooLargeException;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.Moment;
-import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.common.concurrent.PauseDetector;
 import dev.quorumgate.gateway.audit.CommandAudit;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param held how long a request waits for the log before it is late
  */
-public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) {
+public record CommandAppender(CommandLog log, PauseDetector pauses, Duration held) {
     /** Longer than an ordinary client has to wait. */
     public static final Duration HELD = Duration.ofSeconds(1);
 
@@ -39,13 +39,13 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
     private static final long END_ARRIVES_MILLIS = 100;
 
     public CommandAppender(CommandLog log) {
-        this(log, PauseWatch.ofThisProcess(), HELD);
+        this(log, PauseDetector.ofThisProcess(), HELD);
     }
 
     /** Carries out a command with all its steps, and audits it. The future completes on the client's executor, and fails with {@link RequestException}. */
     public CompletableFuture<Outcome> append(Client client, Command command) {
         CommandAudit audit = new CommandAudit(client.actor(), command, client.executor());
-        CompletableFuture<Outcome> steps = CommandSteps.run(
+        CompletableFuture<Outcome> steps = MultiEntryCommandRunner.run(
                 command,
                 first -> audit.firstStep(first, appendUnlessAbandoned(client, client.signed(first))),
                 later -> audit.laterStep(later, log.append(client.signed(later))));
@@ -68,7 +68,7 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
         BooleanSupplier isGone = client.isGone();
         Client.Waited waited = client.waited().get();
         if (client.isOperator() || !pauses.endedWithin(AFTER_A_PAUSE)) {
-            Moment begun = Moment.now().minus(waited.forTurn().plus(waited.forMemory()));
+            SuspendAwareInstant begun = SuspendAwareInstant.now().minus(waited.forTurn().plus(waited.forMemory()));
             return log.append(command, waited.forTurn(), () -> !begun.isPast(held) || !isGone.getAsBoolean());
         }
         Executor later =
@@ -85,17 +85,17 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
                     ? "not stored by this attempt; for an aggregated group, retry only with the same Idempotency-Key: "
                     : "not stored, it is safe to send it again: ";
             return new RequestException(
-                    cause instanceof AbandonedException ? Reason.ABANDONED : Reason.UNAVAILABLE, advice + why, cause);
+                    cause instanceof CommandAbandonedException ? RefusalReason.ABANDONED : RefusalReason.UNAVAILABLE, advice + why, cause);
         }
         if (cause instanceof StoreFullException) {
-            return new RequestException(Reason.NO_SPACE, "not stored: " + why, cause);
+            return new RequestException(RefusalReason.NO_SPACE, "not stored: " + why, cause);
         }
         if (cause instanceof OutcomeUnknownException) {
-            return new RequestException(Reason.OUTCOME_UNKNOWN, "may or may not have been stored: " + why, cause);
+            return new RequestException(RefusalReason.OUTCOME_UNKNOWN, "may or may not have been stored: " + why, cause);
         }
-        if (cause instanceof TooLargeException) {
+        if (cause instanceof CommandTooLargeException) {
             return new RequestException(
-                    Reason.TOO_LARGE,
+                    RefusalReason.TOO_LARGE,
                     "the push is too large: " + why + "; push less at a time, or raise --push.max-body-size",
                     cause);
         }

@@ -42,7 +42,7 @@ public final class ConcurrencyLimit {
         synchronized (this) {
             if (running == atOnce && waiting.size() == waitingMax) {
                 return CompletableFuture.failedFuture(new RequestException(
-                        Reason.UNAVAILABLE, "too many other " + requests + " are waiting; try again soon"));
+                        RefusalReason.UNAVAILABLE, "too many other " + requests + " are waiting; try again soon"));
             }
             if (running == atOnce) {
                 waiting.add(turn);

@@ -17,23 +17,23 @@ public final class RequestException extends RuntimeException {
 
     private static final String GROUP = "group";
 
-    private final Reason reason;
+    private final RefusalReason reason;
     private final String explanation;
     private final transient Optional<GroupingKey> key;
     private final transient SortedMap<String, Object> details;
 
     /** @param text the cause, followed by the remedy, without a final line feed */
-    public RequestException(Reason reason, String text) {
+    public RequestException(RefusalReason reason, String text) {
         this(reason, text, null);
     }
 
     /** @param cause the failure of the log */
-    RequestException(Reason reason, String text, @Nullable Throwable cause) {
+    RequestException(RefusalReason reason, String text, @Nullable Throwable cause) {
         this(reason, text, text, cause, Optional.empty(), Collections.emptySortedMap());
     }
 
     private RequestException(
-            Reason reason,
+            RefusalReason reason,
             String text,
             String explanation,
             @Nullable Throwable cause,
@@ -53,14 +53,14 @@ public final class RequestException extends RuntimeException {
 
     /** Refuses a request whose command the state machine has rejected. */
     public static RequestException of(Outcome.Rejected rejected) {
-        Reason reason = Reason.of(rejected.cause());
-        return reason.status() == Reason.INCONSISTENT.status()
+        RefusalReason reason = RefusalReason.of(rejected.cause());
+        return reason.status() == RefusalReason.INCONSISTENT.status()
                 ? likeThePushgateway(reason, rejected.reason())
                 : new RequestException(reason, rejected.reason());
     }
 
     /** Refuses a push with a text that begins like that of the Pushgateway. */
-    public static RequestException likeThePushgateway(Reason reason, String explanation) {
+    public static RequestException likeThePushgateway(RefusalReason reason, String explanation) {
         return new RequestException(
                 reason,
                 Outcome.Rejected.WORDS + ": " + explanation,
@@ -71,17 +71,17 @@ public final class RequestException extends RuntimeException {
     }
 
     public static RequestException invalid(String parameter, String text) {
-        return new RequestException(Reason.MALFORMED, text).with("parameter", parameter);
+        return new RequestException(RefusalReason.MALFORMED, text).with("parameter", parameter);
     }
 
     public static RequestException noGroup(GroupingKey key) {
-        return new RequestException(Reason.NOT_FOUND, "there is no group " + key).about(key);
+        return new RequestException(RefusalReason.NOT_FOUND, "there is no group " + key).about(key);
     }
 
     /** Refuses a body that exceeds {@code --push.max-body-size}. */
     public static RequestException bodyTooLarge(int bytesMax) {
         return new RequestException(
-                Reason.TOO_LARGE,
+                RefusalReason.TOO_LARGE,
                 "the body has more than " + bytesMax
                         + " bytes, before or after decompression; push less at a time, or raise --push.max-body-size");
     }
@@ -109,7 +109,7 @@ public final class RequestException extends RuntimeException {
         return key;
     }
 
-    public Reason reason() {
+    public RefusalReason reason() {
         return reason;
     }
 

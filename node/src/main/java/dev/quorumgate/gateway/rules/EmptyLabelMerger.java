@@ -8,8 +8,8 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.SeriesChoice;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class EmptyLabelMerger {
 
     private static final Logger logger = LoggerFactory.getLogger(EmptyLabelMerger.class);
 
-    private final Supplier<Groups> latest;
+    private final Supplier<StateView> latest;
     private final Function<Command, CompletableFuture<Outcome>> append;
     private final BooleanSupplier leads;
 
@@ -51,7 +51,7 @@ public final class EmptyLabelMerger {
 
     /** @param append carries out a command with all its steps */
     public EmptyLabelMerger(
-            Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+            Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
         this.latest = latest;
         this.append = append;
         this.leads = leads;
@@ -59,7 +59,7 @@ public final class EmptyLabelMerger {
 
     /** Is to be called after each {@link Expirer#PAUSE_MILLIS}. It waits for its commands. */
     public void run() {
-        Groups view = latest.get();
+        StateView view = latest.get();
         if (!view.rules().document().aggregates() || !leads.getAsBoolean()) {
             searchedRules = 0;
             return;
@@ -100,7 +100,7 @@ public final class EmptyLabelMerger {
     /** Halves a refused command until it has found the series at fault, so that they do not hold up the others. */
     private void merge(GroupingKey key, MetricFamily family, long ofFamily, List<Long> ids) {
         Set<Long> wanted = Set.copyOf(ids);
-        SeriesChoice chosen = new SeriesChoice(key);
+        SeriesChangeBuilder chosen = new SeriesChangeBuilder(key);
         chosen.add(family, metric -> Aggregation.hasEmptyLabel(metric) && wanted.contains(idOf(ofFamily, metric)));
         Optional<Outcome.Rejected> refusal = Outcome.Rejected.in(
                 append.apply(chosen.command(Command.SeriesAction.MERGE)).join());

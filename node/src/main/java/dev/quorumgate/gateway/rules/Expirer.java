@@ -3,11 +3,11 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.ExpiryClock;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,7 +30,7 @@ public final class Expirer {
 
     private static final Logger logger = LoggerFactory.getLogger(Expirer.class);
 
-    private final Supplier<Groups> latest;
+    private final Supplier<StateView> latest;
     private final Function<Command, CompletableFuture<Outcome>> append;
     private final BooleanSupplier leads;
     private final LongSupplier nanoTime;
@@ -43,7 +43,7 @@ public final class Expirer {
      * @param nanoTime a monotonic clock
      */
     public Expirer(
-            Supplier<Groups> latest,
+            Supplier<StateView> latest,
             Function<Command, CompletableFuture<Outcome>> append,
             BooleanSupplier leads,
             LongSupplier nanoTime) {
@@ -55,7 +55,7 @@ public final class Expirer {
 
     /** Is to be called after each pause. It waits for its commands. */
     public void run() {
-        Groups view = latest.get();
+        StateView view = latest.get();
         Rules rules = view.rules().document();
         long now = nanoTime.getAsLong();
         if (rules.shortestExpiry().isEmpty() || !leads.getAsBoolean()) {
@@ -73,7 +73,7 @@ public final class Expirer {
         }
     }
 
-    private void expire(Groups view, long elapsedNanos) {
+    private void expire(StateView view, long elapsedNanos) {
         ActiveRules later = view.rules().later(elapsedNanos);
         List<GroupingKey> due = new ArrayList<>();
         view.byKey().forEachEntry((key, group) -> {
@@ -89,10 +89,10 @@ public final class Expirer {
     }
 
     /** Each group needs a command of its own. Several at a time share their log entries. */
-    private void expireSeries(Groups view) {
+    private void expireSeries(StateView view) {
         Deque<CompletableFuture<Outcome>> underWay = new ArrayDeque<>();
         view.byKey().forEachEntry((key, group) -> {
-            SeriesChoice due = DueSeries.of(group, view.rules());
+            SeriesChangeBuilder due = ExpiredSeriesFinder.of(group, view.rules());
             if (due.count() > 0) {
                 underWay.add(append.apply(due.command(Command.SeriesAction.EXPIRE)));
             }

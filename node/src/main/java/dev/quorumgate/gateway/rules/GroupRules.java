@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public record GroupRules(List<Applied> applied, Optional<Instant> expiry, boolea
         }
     }
 
-    public static GroupRules of(Groups view, Group group) {
+    public static GroupRules of(StateView view, Group group) {
         Rules rules = view.rules().document();
         Set<RuleKey> decided = EnumSet.noneOf(RuleKey.class);
         List<Applied> applied = new ArrayList<>();

@@ -4,7 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.schedule.Cron;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +58,8 @@ public final class JobSettingsParser {
                 parser.duration("max_duration", NONE),
                 parser.value(
                         "fail_after",
-                        text -> text.equals(NONE) ? Optional.of(0) : RuleValues.failures(text),
-                        RuleValues.FAILURES),
+                        text -> text.equals(NONE) ? Optional.of(0) : RuleValueParser.failures(text),
+                        RuleValueParser.FAILURES),
                 parser.value(
                         "run_labels",
                         JobSettingsParser::runLabels,
@@ -76,14 +76,14 @@ public final class JobSettingsParser {
                 .distinct()
                 .sorted()
                 .toList();
-        return names.stream().allMatch(name -> RuleValues.runLabel(name).isPresent())
+        return names.stream().allMatch(name -> RuleValueParser.runLabel(name).isPresent())
                 ? Optional.of(names)
                 : Optional.empty();
     }
 
-    private Optional<Timing> timing() {
-        Optional<String> zone = value("timezone", RuleValues::zoneNamed, RuleValues.ZONES);
-        Optional<Timing> every = duration("expected_every", "never").map(Timing::every);
+    private Optional<ScheduleSpec> timing() {
+        Optional<String> zone = value("timezone", RuleValueParser::zoneNamed, RuleValueParser.ZONES);
+        Optional<ScheduleSpec> every = duration("expected_every", "never").map(ScheduleSpec::every);
         if (!parameters.containsKey("schedule")) {
             if (zone.isPresent()) {
                 throw new IllegalArgumentException("timezone needs schedule in the same ping");
@@ -95,7 +95,7 @@ public final class JobSettingsParser {
                     + " characters, or expected_every");
         }
         try {
-            return Optional.of(Timing.by(Cron.parse(text("schedule")).toString(), zone.orElse("UTC")));
+            return Optional.of(ScheduleSpec.by(Cron.parse(text("schedule")).toString(), zone.orElse("UTC")));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("schedule: " + e.getMessage(), e);
         }
@@ -106,8 +106,8 @@ public final class JobSettingsParser {
                 name,
                 text -> text.equals(zero)
                         ? Optional.of(Duration.ZERO)
-                        : RuleValues.duration(text).filter(time -> !time.isZero()),
-                RuleValues.DURATIONS + ", or " + zero);
+                        : RuleValueParser.duration(text).filter(time -> !time.isZero()),
+                RuleValueParser.DURATIONS + ", or " + zero);
     }
 
     private <T> Optional<T> value(String name, Function<String, Optional<T>> reader, String expected) {

@@ -7,7 +7,7 @@ import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +111,7 @@ public enum RuleKey {
                 : List.of(after, "keep_push_time: " + Quantities.shortText(expiry.keepPushTime()));
     }
 
-    private static List<String> describe(Timing timing) {
+    private static List<String> describe(ScheduleSpec timing) {
         return timing.hasCron()
                 ? List.of("schedule: " + timing.cron(), "timezone: " + timing.zone())
                 : List.of("expected_every: " + orNever(timing.interval()));

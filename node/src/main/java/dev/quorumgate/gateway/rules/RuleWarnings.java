@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
@@ -20,15 +20,15 @@ public final class RuleWarnings {
     private RuleWarnings() {}
 
     /** Returns a sentence for each. {@code logins} has the members by their names. */
-    public static List<String> of(Rules before, Rules next, Map<String, Logins> logins) {
+    public static List<String> of(Rules before, Rules next, Map<String, AuthenticationConfig> logins) {
         List<String> warnings = new ArrayList<>();
         if (next.access().isEmpty() && !before.access().isEmpty()) {
             warnings.add("the file has no access section any more, so every client has all permissions");
         }
-        if (!next.access().isEmpty() && next.access().stream().noneMatch(grant -> grant.gives(Right.SCRAPE))) {
+        if (!next.access().isEmpty() && next.access().stream().noneMatch(grant -> grant.gives(Permission.SCRAPE))) {
             warnings.add("no user may scrape, so Prometheus gets 403");
         }
-        checkUsers(UserReview.of(before), UserReview.of(next), logins, warnings);
+        checkUsers(AccessUserCheck.of(before), AccessUserCheck.of(next), logins, warnings);
         next.selectors()
                 .flatMap(selector -> selector.matchers().stream())
                 .distinct()
@@ -42,14 +42,14 @@ public final class RuleWarnings {
     }
 
     private static void checkUsers(
-            UserReview before, UserReview next, Map<String, Logins> logins, List<String> warnings) {
+            AccessUserCheck before, AccessUserCheck next, Map<String, AuthenticationConfig> logins, List<String> warnings) {
         next.problems(logins).forEach(problem -> warnings.add(problem.sentence()));
         List<String> added = next.named().stream()
                 .filter(user -> !before.users().contains(user))
                 .toList();
-        if (!added.isEmpty() && logins.values().stream().anyMatch(Logins::usesCertificateNames)) {
+        if (!added.isEmpty() && logins.values().stream().anyMatch(AuthenticationConfig::usesCertificateNames)) {
             warnings.add("the nodes do not know which client certificates exist; check the spelling of "
-                    + UserReview.quoted(added) + " against their common names and alternative names");
+                    + AccessUserCheck.quoted(added) + " against their common names and alternative names");
         }
     }
 

@@ -1,19 +1,19 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.Utf8Length;
-import dev.quorumgate.common.yaml.Place;
-import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.common.yaml.SourcePosition;
+import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.common.yaml.YamlFile;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.rules.Grant;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,9 +94,9 @@ public final class RulesParser {
         if (Utf8Length.of(text) > BYTES_MAX) {
             throw new InvalidRulesException("1:1: the rules have more than " + BYTES_MAX + " bytes");
         }
-        Problems<Place> problems = new Problems<>();
+        ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         Optional<Rules> rules =
-                YamlFile.root(text, Place.UNNAMED, RULES, problems).map(root -> document(text, root));
+                YamlFile.root(text, SourcePosition.UNNAMED, RULES, problems).map(root -> document(text, root));
         if (!problems.isEmpty()) {
             throw new InvalidRulesException(problems.all().stream()
                     .distinct()
@@ -110,12 +110,12 @@ public final class RulesParser {
 
     /** Reads no other keys, so it also works for a document that a newer version has accepted. */
     public static boolean hasAccessSection(String text) {
-        return YamlFile.root(text, Place.UNNAMED, RULES, new Problems<>())
+        return YamlFile.root(text, SourcePosition.UNNAMED, RULES, new ValidationErrors<>())
                 .filter(root -> root.hasList(ACCESS))
                 .isPresent();
     }
 
-    private static Rules document(String text, Section root) {
+    private static Rules document(String text, YamlMapping root) {
         root.allowOnly(List.of(RULES, ACCESS));
         Rules rules =
                 new Rules(text, entries(root, RULES, RulesParser::rule), entries(root, ACCESS, RulesParser::grant));
@@ -128,8 +128,8 @@ public final class RulesParser {
         return rules;
     }
 
-    private static <T> List<T> entries(Section root, String key, Function<Section, T> reader) {
-        List<Section> entries = root.sections(key);
+    private static <T> List<T> entries(YamlMapping root, String key, Function<YamlMapping, T> reader) {
+        List<YamlMapping> entries = root.sections(key);
         if (entries.size() > ENTRIES_MAX) {
             root.refuse(
                     key,
@@ -140,7 +140,7 @@ public final class RulesParser {
         return entries.stream().map(reader).toList();
     }
 
-    private static Rule rule(Section entry) {
+    private static Rule rule(YamlMapping entry) {
         if (entry.allowOnly(RULE_KEYS)) {
             if (!entry.has(MATCH)) {
                 entry.refuse(MATCH, "this key is required; '{}' matches all groups");
@@ -151,43 +151,43 @@ public final class RulesParser {
         return new Rule(
                 selector(entry),
                 expiry(entry),
-                entry.text(EXPIRE_SERIES_AFTER).flatMap(RuleValues::durationOrNever),
+                entry.text(EXPIRE_SERIES_AFTER).flatMap(RuleValueParser::durationOrNever),
                 timing(entry),
-                entry.text(GRACE).flatMap(RuleValues::interval),
+                entry.text(GRACE).flatMap(RuleValueParser::interval),
                 entry.has(EACH_GROUP) ? Optional.of(entry.bool(EACH_GROUP, false)) : Optional.empty(),
-                list(entry, FAILED_WHEN, "comparisons", RuleValues::condition),
+                list(entry, FAILED_WHEN, "comparisons", RuleValueParser::condition),
                 new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
                 aggregation(entry),
                 resourceLabels(entry),
-                list(entry, LEVELS, "metrics", RuleValues::metricPattern),
-                entry.text(MAX_DURATION).flatMap(RuleValues::interval),
-                entry.text(FAIL_AFTER).flatMap(text -> text.parsed(RuleValues::failures, RuleValues.FAILURES)),
-                entry.text(LAST_SUCCESS).flatMap(RuleValues::metric),
+                list(entry, LEVELS, "metrics", RuleValueParser::metricPattern),
+                entry.text(MAX_DURATION).flatMap(RuleValueParser::interval),
+                entry.text(FAIL_AFTER).flatMap(text -> text.parsed(RuleValueParser::failures, RuleValueParser.FAILURES)),
+                entry.text(LAST_SUCCESS).flatMap(RuleValueParser::metric),
                 labels(entry),
-                list(entry, RUN_LABELS, "labels", text -> text.parsed(RuleValues::runLabel, RuleValues.RUN_LABEL))
+                list(entry, RUN_LABELS, "labels", text -> text.parsed(RuleValueParser::runLabel, RuleValueParser.RUN_LABEL))
                         .map(names -> names.stream().distinct().sorted().toList()));
     }
 
-    private static GroupSelector selector(Section entry) {
+    private static GroupSelector selector(YamlMapping entry) {
         if (entry.hasMapping(MATCH)) {
             entry.refuse(MATCH, "put the matchers in single quotes: '{job=\"backup\"}'");
             return GroupSelector.ALL;
         }
-        return entry.text(MATCH).flatMap(RuleValues::selector).orElse(GroupSelector.ALL);
+        return entry.text(MATCH).flatMap(RuleValueParser::selector).orElse(GroupSelector.ALL);
     }
 
-    private static Optional<Rule.Expiry> expiry(Section entry) {
+    private static Optional<Rule.Expiry> expiry(YamlMapping entry) {
         if (entry.has(KEEP_PUSH_TIME) && !entry.has(EXPIRE_AFTER)) {
             entry.refuse(KEEP_PUSH_TIME, "this key needs expire_after in the same rule");
         }
-        Optional<Duration> kept = entry.text(KEEP_PUSH_TIME).flatMap(RuleValues::durationOrZero);
+        Optional<Duration> kept = entry.text(KEEP_PUSH_TIME).flatMap(RuleValueParser::durationOrZero);
         return entry.text(EXPIRE_AFTER)
-                .flatMap(RuleValues::durationOrNever)
+                .flatMap(RuleValueParser::durationOrNever)
                 .map(after -> new Rule.Expiry(
                         after, kept.orElse(Collections.max(List.of(after, KEEP_PUSH_TIME_DEFAULT_MIN)))));
     }
 
-    private static Optional<Timing> timing(Section entry) {
+    private static Optional<ScheduleSpec> timing(YamlMapping entry) {
         if (entry.has(SCHEDULE) && entry.has(EXPECTED_EVERY)) {
             entry.refuse(SCHEDULE, "a rule takes either schedule or expected_every");
         }
@@ -197,19 +197,19 @@ public final class RulesParser {
         if (entry.hasList(SCHEDULE) && entry.list(SCHEDULE).isEmpty()) {
             entry.refuse(SCHEDULE, "expected at least one line");
         }
-        String zone = entry.text(TIMEZONE).flatMap(RuleValues::zone).orElse("UTC");
+        String zone = entry.text(TIMEZONE).flatMap(RuleValueParser::zone).orElse("UTC");
         return Optional.of(oneOrMore(entry, SCHEDULE))
                 .filter(lines -> !lines.isEmpty())
-                .flatMap(RuleValues::cron)
-                .map(cron -> Timing.by(cron, zone))
+                .flatMap(RuleValueParser::cron)
+                .map(cron -> ScheduleSpec.by(cron, zone))
                 .or(() -> entry.text(EXPECTED_EVERY)
-                        .flatMap(RuleValues::durationOrNever)
-                        .map(Timing::every));
+                        .flatMap(RuleValueParser::durationOrNever)
+                        .map(ScheduleSpec::every));
     }
 
     private static <T> Optional<List<T>> list(
-            Section entry, String key, String items, Function<Section.Text, Optional<T>> reader) {
-        List<Section.Text> texts = oneOrMore(entry, key);
+            YamlMapping entry, String key, String items, Function<YamlMapping.Text, Optional<T>> reader) {
+        List<YamlMapping.Text> texts = oneOrMore(entry, key);
         if (texts.size() > LIST_LENGTH_MAX) {
             entry.refuse(key, "expected at most " + LIST_LENGTH_MAX + " " + items + ", got " + texts.size());
         }
@@ -219,11 +219,11 @@ public final class RulesParser {
                 .filter(any -> entry.has(key));
     }
 
-    private static Optional<List<Label>> labels(Section entry) {
+    private static Optional<List<Label>> labels(YamlMapping entry) {
         return entry.section(LABELS).map(section -> {
             List<Label> labels = new ArrayList<>();
             new TreeMap<>(section.texts())
-                    .forEach((name, text) -> RuleValues.alertLabel(name, text).ifPresent(labels::add));
+                    .forEach((name, text) -> RuleValueParser.alertLabel(name, text).ifPresent(labels::add));
             if (labels.size() > LIST_LENGTH_MAX) {
                 entry.refuse(LABELS, "expected at most " + LIST_LENGTH_MAX + " labels, got " + labels.size());
             }
@@ -231,42 +231,42 @@ public final class RulesParser {
         });
     }
 
-    private static long limit(Section entry, String key) {
-        return entry.text(key).flatMap(RuleValues::count).orElse(StoreLimits.NONE);
+    private static long limit(YamlMapping entry, String key) {
+        return entry.text(key).flatMap(RuleValueParser::count).orElse(StoreLimits.NONE);
     }
 
-    private static Optional<Aggregation> aggregation(Section entry) {
+    private static Optional<Aggregation> aggregation(YamlMapping entry) {
         boolean isOn = entry.bool(AGGREGATE, false);
         for (String key : List.of(GAUGES, DROP_LABELS)) {
             if (entry.has(key) && !isOn) {
                 entry.refuse(key, "this key needs 'aggregate: true' in the same rule");
             }
         }
-        Map<String, Section.Text> written = entry.hasMapping(GAUGES)
+        Map<String, YamlMapping.Text> written = entry.hasMapping(GAUGES)
                 ? entry.section(GAUGES).orElseThrow().texts()
                 : entry.text(GAUGES)
                         .map(mode -> Map.of(Aggregation.OTHER_GAUGES, mode))
                         .orElse(Map.of());
         Map<String, GaugeMode> gauges = new TreeMap<>();
         written.forEach(
-                (name, text) -> RuleValues.choice(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
+                (name, text) -> RuleValueParser.choice(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
         Set<String> dropped = oneOrMore(entry, DROP_LABELS).stream()
-                .flatMap(text -> RuleValues.droppedLabel(text).stream())
+                .flatMap(text -> RuleValueParser.droppedLabel(text).stream())
                 .collect(Collectors.toSet());
         return entry.has(AGGREGATE) ? Optional.of(new Aggregation(isOn, gauges, dropped)) : Optional.empty();
     }
 
-    private static Optional<List<String>> resourceLabels(Section entry) {
-        return list(entry, RESOURCE_LABELS, "attributes", RuleValues::resourceLabel)
+    private static Optional<List<String>> resourceLabels(YamlMapping entry) {
+        return list(entry, RESOURCE_LABELS, "attributes", RuleValueParser::resourceLabel)
                 .map(names -> names.stream().distinct().sorted().toList());
     }
 
-    private static List<Section.Text> oneOrMore(Section entry, String key) {
+    private static List<YamlMapping.Text> oneOrMore(YamlMapping entry, String key) {
         return entry.hasList(key) ? entry.list(key) : entry.text(key).stream().toList();
     }
 
-    private static Grant grant(Section entry) {
-        List<Section.Text> rights = oneOrMore(entry, MAY);
+    private static Grant grant(YamlMapping entry) {
+        List<YamlMapping.Text> rights = oneOrMore(entry, MAY);
         if (entry.has(MATCH) && RULE_KEYS.stream().filter(entry::has).count() > 1 && !entry.has(USER)) {
             entry.refuse(MATCH, "this rule is under 'access:'; move it to the 'rules:' list");
         } else if (entry.allowOnly(List.of(USER, MATCH, MAY))) {
@@ -274,14 +274,14 @@ public final class RulesParser {
                 entry.refuse(USER, "this key is required; '*' stands for all clients");
             }
             if (rights.isEmpty()) {
-                entry.refuse(MAY, "expected at least one of " + RuleValues.words(Right.class));
+                entry.refuse(MAY, "expected at least one of " + RuleValueParser.words(Permission.class));
             }
         }
         return new Grant(
-                entry.text(USER).map(Section.Text::value).orElse(""),
+                entry.text(USER).map(YamlMapping.Text::value).orElse(""),
                 selector(entry),
                 rights.stream()
-                        .flatMap(text -> RuleValues.choice(text, Right.class).stream())
+                        .flatMap(text -> RuleValueParser.choice(text, Permission.class).stream())
                         .distinct()
                         .toList());
     }

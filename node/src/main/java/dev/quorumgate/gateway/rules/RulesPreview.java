@@ -1,22 +1,22 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.gateway.query.GroupSize;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.state.rules.Grant;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -62,9 +62,9 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
     /**
      * Tries a document. The view does not change.
      *
-     * @throws TooMuchToMatchException if its patterns take too long for the stored groups
+     * @throws SelectorTooExpensiveException if its patterns take too long for the stored groups
      */
-    public static RulesPreview of(Groups view, Rules next, Instant now) throws TooMuchToMatchException {
+    public static RulesPreview of(StateView view, Rules next, Instant now) throws SelectorTooExpensiveException {
         List<Match> matches = new ArrayList<>();
         Set<GroupingKey> atLimit = new HashSet<>();
         for (Rule rule : next.list()) {
@@ -89,12 +89,12 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
                                 view.position().timeNanos()),
                         true);
         Rules before = view.rules().document();
-        List<Group> all = Search.ALL.groups(view);
+        List<Group> all = SearchQuery.ALL.groups(view);
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);
         for (Effect effect : Effect.values()) {
             Predicate<Group> applies = switch (effect) {
                 case EXPIRES, LOSES_PUSH_TIME -> after::isDue;
-                case LOSES_SERIES -> group -> DueSeries.of(group, after).count() > 0;
+                case LOSES_SERIES -> group -> ExpiredSeriesFinder.of(group, after).count() > 0;
                 case DENIED ->
                     group -> next.tooLong(group.key()).isPresent()
                             || !(next.access().isEmpty() || pushable.contains(group.key()));
@@ -113,11 +113,11 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
         return new RulesPreview(matches, affected);
     }
 
-    private static Set<GroupingKey> pushable(Groups view, Rules rules) throws TooMuchToMatchException {
+    private static Set<GroupingKey> pushable(StateView view, Rules rules) throws SelectorTooExpensiveException {
         Set<GroupingKey> keys = new HashSet<>();
         for (Grant grant : rules.access()) {
             List<Group> groups = matching(view, grant.selector()); // for each grant, to refuse slow patterns
-            if (grant.gives(Right.PUSH)) {
+            if (grant.gives(Permission.PUSH)) {
                 groups.forEach(group -> keys.add(group.key()));
             }
         }
@@ -146,7 +146,7 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
         return false;
     }
 
-    private static List<Group> matching(Groups view, GroupSelector selector) throws TooMuchToMatchException {
+    private static List<Group> matching(StateView view, GroupSelector selector) throws SelectorTooExpensiveException {
         return Selection.forCommand(selector).from(view.byKey()).stream()
                 .filter(group -> !group.isExpired())
                 .toList();

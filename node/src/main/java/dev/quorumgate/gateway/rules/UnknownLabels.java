@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.common.text.Spelling;
+import dev.quorumgate.common.text.SpellingSuggestions;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.format.GoQuote;
@@ -10,10 +10,10 @@ import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,12 +38,12 @@ final class UnknownLabels {
     }
 
     /** Reads the series of a metric until it has found the labels of all matchers, or has read this many bytes. */
-    static List<String> inSeries(GroupSelector wanted, SharedFamily metric, Groups view, long bytesMax) {
+    static List<String> inSeries(GroupSelector wanted, FamilyIndexEntry metric, StateView view, long bytesMax) {
         UnknownLabels search = new UnknownLabels(
                 wanted.matchers().stream().map(LabelMatcher::name).toList());
         long bytes = 0;
         int count = 0;
-        for (SharedFamily.Holders holders : metric.holders()) {
+        for (FamilyIndexEntry.Holders holders : metric.holders()) {
             for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
                 for (int i = 0; i < leaf.size(); i++) {
                     Group group = Objects.requireNonNull(view.byKey().get(leaf.key(i)));
@@ -61,13 +61,13 @@ final class UnknownLabels {
     }
 
     /** Finds nothing while no group matches, because a rule may come before its job. */
-    static List<String> inGroups(List<String> wanted, GroupSelector selector, Groups view) {
+    static List<String> inGroups(List<String> wanted, GroupSelector selector, StateView view) {
         List<Group> groups = new ArrayList<>();
         try {
             Selection selection = Selection.forCommand(selector);
             groups.addAll(selection.from(view.byKey()));
             groups.addAll(selection.from(view.history().gone().byKey()));
-        } catch (TooMuchToMatchException e) {
+        } catch (SelectorTooExpensiveException e) {
             return List.of(); // a warning is not worth more time
         }
         UnknownLabels search = new UnknownLabels(wanted);
@@ -97,7 +97,7 @@ final class UnknownLabels {
     private String adviceFor(String name) {
         List<String> similar = seen.stream()
                 .filter(known -> known.contains(name)
-                        || Spelling.likely(name, List.of(known)).isPresent())
+                        || SpellingSuggestions.likely(name, List.of(known)).isPresent())
                 .toList();
         if (!similar.isEmpty()) {
             return "; did you mean " + quoted(similar, " or ") + "?";

@@ -26,18 +26,18 @@ public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
     private static final int SKIPPED_MAX = 500;
 
     @Override
-    public Due after(long lastRun) {
-        Due next = next(lastRun);
+    public DueTime after(long lastRun) {
+        DueTime next = next(lastRun);
         long ahead = next.expected() - lastRun;
         if (ahead > EARLY_SECONDS) {
             return next;
         }
-        Due following = next(next.expected());
+        DueTime following = next(next.expected());
         return 4 * ahead <= following.expected() - next.expected() ? following : next;
     }
 
     /** Returns the first time after this one, in Unix seconds. */
-    public Due next(long time) {
+    public DueTime next(long time) {
         LocalDateTime local = LocalDateTime.ofInstant(Instant.ofEpochSecond(time), zone);
         for (int skipped = 0; ; skipped++) {
             local = cron.next(local);
@@ -45,7 +45,7 @@ public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
             boolean exists = first.toLocalDateTime().equals(local);
             if ((exists || skipped >= SKIPPED_MAX) && first.toEpochSecond() > time) {
                 long second = first.withLaterOffsetAtOverlap().toEpochSecond();
-                return new Due(first.toEpochSecond(), second, second + DEFAULT_GRACE.toSeconds());
+                return new DueTime(first.toEpochSecond(), second, second + DEFAULT_GRACE.toSeconds());
             }
         }
     }

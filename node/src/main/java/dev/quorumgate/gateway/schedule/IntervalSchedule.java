@@ -10,7 +10,7 @@ public record IntervalSchedule(Duration interval) implements Schedule {
     public static IntervalSchedule covering(PushHistory history, Duration usual) {
         long longest =
                 history.pauses().stream().mapToLong(PushHistory.Pause::seconds).reduce(0, Math::max);
-        Duration pause = longest > usual.toSeconds() + Due.tolerance(usual.toSeconds()) / 2
+        Duration pause = longest > usual.toSeconds() + DueTime.tolerance(usual.toSeconds()) / 2
                 ? Duration.ofSeconds(longest)
                 : usual;
         // A nightly job pauses for a day, even if that was a second less.
@@ -21,9 +21,9 @@ public record IntervalSchedule(Duration interval) implements Schedule {
     }
 
     @Override
-    public Due after(long lastRun) {
+    public DueTime after(long lastRun) {
         long next = lastRun + interval.toSeconds();
-        return new Due(next, next, next + Due.tolerance(interval.toSeconds()));
+        return new DueTime(next, next, next + DueTime.tolerance(interval.toSeconds()));
     }
 
     @Override

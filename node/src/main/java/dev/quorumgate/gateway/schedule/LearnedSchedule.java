@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A schedule that is learned from the pauses between pushes: the usual interval, and how much it varies. {@link UsualPauses} adds nights and
+ * A schedule that is learned from the pauses between pushes: the usual interval, and how much it varies. {@link RecurringGaps} adds nights and
  * weekends. The result depends on nothing else, so it is the same on all nodes. {@code docs/internals/jobs.md} explains the rules.
  */
 public final class LearnedSchedule implements Schedule {
@@ -100,20 +100,20 @@ public final class LearnedSchedule implements Schedule {
     }
 
     @Override
-    public Due after(long lastRun) {
+    public DueTime after(long lastRun) {
         long pace = Math.max(interval, paceAt(lastRun));
-        long tolerance = Math.max(toleranceMin, Due.tolerance(pace));
+        long tolerance = Math.max(toleranceMin, DueTime.tolerance(pace));
         long variation = Math.max(0, allowed - interval);
         long latest = lastRun + Math.max(allowed, pace);
-        long resumes = new UsualPauses(first, all, allowed + tolerance)
+        long resumes = new RecurringGaps(first, all, allowed + tolerance)
                 .endOf(lastRun + Math.max(interval / 2, tolerance), latest + tolerance);
         long expected = Math.max(lastRun + interval, resumes);
         latest = Math.max(latest, resumes + variation);
         if (expected - lastRun >= DAY / 4 && expected - WEEK < first && isWeekendSomewhere(expected)) {
             latest += 2 * DAY; // it is not known yet whether the job runs at weekends
         }
-        long clockChange = ClockChanges.between(lastRun - tolerance, latest + tolerance + HOUR);
-        return new Due(
+        long clockChange = DstTransitions.between(lastRun - tolerance, latest + tolerance + HOUR);
+        return new DueTime(
                 expected,
                 latest + clockChange,
                 latest + Math.max(tolerance, clockChange == 0 ? 0 : clockChange + Math.min(tolerance, QUARTER_HOUR)));

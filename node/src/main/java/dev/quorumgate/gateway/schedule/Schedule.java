@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.schedule;
 
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -9,7 +9,7 @@ import java.util.Optional;
 /** When a job or a group is expected to run. */
 public sealed interface Schedule permits CronSchedule, IntervalSchedule, LearnedSchedule {
     /** Returns when the run is due that follows one at this time, in Unix seconds. */
-    Due after(long lastRun);
+    DueTime after(long lastRun);
 
     /** Returns the usual time from one run to the next; for a cron expression, the shortest. */
     Duration interval();
@@ -18,7 +18,7 @@ public sealed interface Schedule permits CronSchedule, IntervalSchedule, Learned
     boolean isRegular();
 
     /** Returns the schedule that a rule sets; empty for never, or if this node does not know the time zone. */
-    static Optional<Schedule> of(Timing timing) {
+    static Optional<Schedule> of(ScheduleSpec timing) {
         if (!timing.hasCron()) {
             return timing.isNever() ? Optional.empty() : Optional.of(new IntervalSchedule(timing.interval()));
         }

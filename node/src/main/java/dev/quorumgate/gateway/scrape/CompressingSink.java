@@ -4,20 +4,20 @@ import dev.quorumgate.metrics.format.ByteBuilder;
 import java.io.OutputStream;
 
 /** Assembles a stream from compressed pieces. Data between them is collected and compressed here, so that small parts share their overhead. */
-abstract class CompressingSink extends Sink {
+abstract class CompressingSink extends ResponseSink {
     /** Minimum size of a part that is compressed on its own, in bytes. */
     private static final int OWN_PIECE_MIN = 1024;
 
-    private final ByteBuilder collected = ByteBuilder.draining(Output.PART_BYTES, this::writeCollected);
+    private final ByteBuilder collected = ByteBuilder.draining(ScrapeOutput.PART_BYTES, this::writeCollected);
 
     CompressingSink(OutputStream out) {
         super(out);
     }
 
     /** Compresses a part for the current end of the stream. */
-    abstract Piece compress(ByteBuilder part);
+    abstract EncodedChunk compress(ByteBuilder part);
 
-    abstract void writeCompressed(Piece piece);
+    abstract void writeCompressed(EncodedChunk piece);
 
     void writeCollected(ByteBuilder part) {
         writeCompressed(compress(part));
@@ -33,7 +33,7 @@ abstract class CompressingSink extends Sink {
     }
 
     @Override
-    final Piece pieceOf(ByteBuilder part) {
+    final EncodedChunk pieceOf(ByteBuilder part) {
         if (part.length() < OWN_PIECE_MIN) {
             return super.pieceOf(part);
         }
@@ -42,8 +42,8 @@ abstract class CompressingSink extends Sink {
     }
 
     @Override
-    final void append(Piece piece) {
-        if (piece instanceof Piece.Plain) {
+    final void append(EncodedChunk piece) {
+        if (piece instanceof EncodedChunk.Plain) {
             super.append(piece);
         } else {
             collected.drain();

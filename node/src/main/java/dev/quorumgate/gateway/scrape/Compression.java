@@ -8,13 +8,13 @@ import java.io.OutputStream;
 public enum Compression {
     IDENTITY {
         @Override
-        Sink sink(OutputStream out) {
-            return new Sink(out);
+        ResponseSink sink(OutputStream out) {
+            return new ResponseSink(out);
         }
     },
     GZIP {
         @Override
-        Sink sink(OutputStream out) throws IOException {
+        ResponseSink sink(OutputStream out) throws IOException {
             return new GzipSink(out);
         }
     },
@@ -25,7 +25,7 @@ public enum Compression {
         }
 
         @Override
-        Sink sink(OutputStream out) {
+        ResponseSink sink(OutputStream out) {
             return new ZstdSink(out);
         }
     };
@@ -35,7 +35,7 @@ public enum Compression {
         return true;
     }
 
-    abstract Sink sink(OutputStream out) throws IOException;
+    abstract ResponseSink sink(OutputStream out) throws IOException;
 
     /** Loaded for the first scraper that needs it, because few do. */
     private static final class Zstd {

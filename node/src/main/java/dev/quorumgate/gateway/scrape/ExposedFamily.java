@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.scrape;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.write.OpenMetricsRules;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -13,20 +13,20 @@ import java.util.function.Predicate;
  *
  * @param name the name for the scraper
  */
-record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFamily> pushed, Blocks blocks) {
+record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyIndexEntry> pushed, ScrapeBlocks blocks) {
     MetricType type() {
         return own.map(MetricFamily::type)
-                .or(() -> pushed.map(SharedFamily::type))
+                .or(() -> pushed.map(FamilyIndexEntry::type))
                 .orElseThrow();
     }
 
     Optional<String> help() {
-        return own.isPresent() ? own.get().metadata().help() : pushed.flatMap(SharedFamily::help);
+        return own.isPresent() ? own.get().metadata().help() : pushed.flatMap(FamilyIndexEntry::help);
     }
 
     /** Returns the unit, unless scrapers would refuse the whole answer because of it. */
     Optional<String> unit() {
-        Optional<String> unit = own.isPresent() ? own.get().metadata().unit() : pushed.flatMap(SharedFamily::unit);
+        Optional<String> unit = own.isPresent() ? own.get().metadata().unit() : pushed.flatMap(FamilyIndexEntry::unit);
         return unit.filter(text -> OpenMetricsRules.allowUnit(name, type(), text));
     }
 
@@ -53,10 +53,10 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFam
 
     /** Returns whether OpenMetrics allows the values. */
     boolean isAllowedInOpenMetrics() {
-        return !OpenMetricsRules.restrictValues(pushed.map(SharedFamily::name).orElse(name), type())
+        return !OpenMetricsRules.restrictValues(pushed.map(FamilyIndexEntry::name).orElse(name), type())
                 || (own.map(family -> OpenMetricsRules.allowValues(family, type()))
                                 .orElse(true)
-                        && allBlocksMatch(Block::isAllowedInOpenMetrics));
+                        && allBlocksMatch(ScrapeBlock::isAllowedInOpenMetrics));
     }
 
     /** Returns whether OpenMetrics would expose an exemplar. The node's own metrics have none. */
@@ -78,14 +78,14 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFam
     }
 
     /** Visits the pushed metrics in the order of the scrape. */
-    void forEachBlock(Consumer<Block> action) {
+    void forEachBlock(Consumer<ScrapeBlock> action) {
         allBlocksMatch(block -> {
             action.accept(block);
             return true;
         });
     }
 
-    private boolean allBlocksMatch(Predicate<Block> test) {
+    private boolean allBlocksMatch(Predicate<ScrapeBlock> test) {
         return pushed.isEmpty() || blocks.allMatch(pushed.get(), type(), test);
     }
 }

@@ -18,30 +18,30 @@ final class GzipSink extends CompressingSink {
     private static final byte[] LAST_BLOCK = {3, 0};
 
     private final Deflater deflater;
-    private byte[] context = DeflatePiece.NO_CONTEXT;
+    private byte[] context = DeflateChunk.NO_CONTEXT;
     private int crc;
     private long plainLength;
 
     GzipSink(OutputStream out) throws IOException {
         super(out);
         out.write(HEADER);
-        deflater = DeflatePiece.newDeflater();
+        deflater = DeflateChunk.newDeflater();
     }
 
     @Override
-    boolean canAppend(Piece piece) {
-        return !(piece instanceof DeflatePiece deflated)
-                || deflated.canFollow(hasCollected() ? DeflatePiece.NO_CONTEXT : context);
+    boolean canAppend(EncodedChunk piece) {
+        return !(piece instanceof DeflateChunk deflated)
+                || deflated.canFollow(hasCollected() ? DeflateChunk.NO_CONTEXT : context);
     }
 
     @Override
-    Piece compress(ByteBuilder part) {
-        return DeflatePiece.of(part.array(), part.length(), context, deflater);
+    EncodedChunk compress(ByteBuilder part) {
+        return DeflateChunk.of(part.array(), part.length(), context, deflater);
     }
 
     @Override
-    void writeCompressed(Piece piece) {
-        DeflatePiece deflated = (DeflatePiece) piece;
+    void writeCompressed(EncodedChunk piece) {
+        DeflateChunk deflated = (DeflateChunk) piece;
         write(deflated.compressed(), deflated.compressed().length);
         context = deflated.ending();
         crc = deflated.crcAfter(crc);
@@ -51,7 +51,7 @@ final class GzipSink extends CompressingSink {
     @Override
     void writeCollected(ByteBuilder part) {
         super.writeCollected(part);
-        context = DeflatePiece.NO_CONTEXT; // it may have values of the node, which differ in each scrape
+        context = DeflateChunk.NO_CONTEXT; // it may have values of the node, which differ in each scrape
     }
 
     @Override

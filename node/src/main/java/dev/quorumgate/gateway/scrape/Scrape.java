@@ -4,7 +4,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.write.Escaping;
 import dev.quorumgate.metrics.write.ExpositionFormat;
 import dev.quorumgate.metrics.write.FamilyEscaper;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * <p>What the cache lacks is rendered while it is sent, so the memory of a scrape does not depend on the size of a group or a block.
  */
 public final class Scrape {
-    private final Exposure exposure;
+    private final MergedFamilies exposure;
     private final ExpositionFormat format;
     private final ScrapeCache cache;
     private final boolean isOfAllGroups;
@@ -32,10 +32,10 @@ public final class Scrape {
      * @param ownFamilies families of the node, with unique names
      * @param wanted the requested format
      */
-    public Scrape(Groups groups, Collection<MetricFamily> ownFamilies, ExpositionFormat wanted, ScrapeCache cache) {
+    public Scrape(StateView groups, Collection<MetricFamily> ownFamilies, ExpositionFormat wanted, ScrapeCache cache) {
         this.cache = cache;
         this.isOfAllGroups = !groups.isPartial();
-        this.exposure = new Exposure(groups, ownFamilies, wanted, cache);
+        this.exposure = new MergedFamilies(groups, ownFamilies, wanted, cache);
         this.format = exposure.needsText() ? wanted.asText() : wanted;
     }
 
@@ -49,8 +49,8 @@ public final class Scrape {
         familiesWithDroppedSeries = 0;
         ScrapeCache.Form form = new ScrapeCache.Form(format.encoding(), compression);
         long number = cache.begin(form);
-        try (Sink sink = compression.sink(out)) {
-            Output output = new Output(sink, form);
+        try (ResponseSink sink = compression.sink(out)) {
+            ScrapeOutput output = new ScrapeOutput(sink, form);
             FamilyWriter writer = FamilyWriter.of(format.encoding(), output.buffer());
             exposure.forEach(family -> write(family, writer, output));
             writer.end();
@@ -67,7 +67,7 @@ public final class Scrape {
         return exposure.hiddenFamilies() + familiesWithDroppedSeries;
     }
 
-    private void write(ExposedFamily family, FamilyWriter writer, Output output) {
+    private void write(ExposedFamily family, FamilyWriter writer, ScrapeOutput output) {
         if (format.escaping() != Escaping.ALLOW_UTF8 && family.hasForeignLabels()) {
             writeEscaped(family, writer);
             return;

@@ -131,7 +131,7 @@ public final class ScrapeCache {
     /** The first pieces of a block in one form. */
     private static final class Pieces {
         private final Form form;
-        private final List<Piece> list = new ArrayList<>(1);
+        private final List<EncodedChunk> list = new ArrayList<>(1);
         private boolean isComplete;
 
         Pieces(Form form) {
@@ -139,7 +139,7 @@ public final class ScrapeCache {
         }
 
         long bytes() {
-            return list.stream().mapToLong(Piece::heapBytes).sum();
+            return list.stream().mapToLong(EncodedChunk::heapBytes).sum();
         }
     }
 
@@ -162,7 +162,7 @@ public final class ScrapeCache {
 
         /** Returns a piece by its position in the block; null if it is not kept. */
         @Nullable
-        Piece piece(Form form, int position) {
+        EncodedChunk piece(Form form, int position) {
             synchronized (ScrapeCache.this) {
                 Pieces pieces = find(form);
                 return pieces != null && position < pieces.list.size() ? pieces.list.get(position) : null;
@@ -178,7 +178,7 @@ public final class ScrapeCache {
         }
 
         /** Keeps a piece, if there is room and all pieces before it are kept. */
-        void keep(Form form, int position, Piece piece) {
+        void keep(Form form, int position, EncodedChunk piece) {
             synchronized (ScrapeCache.this) {
                 Pieces known = find(form);
                 Pieces pieces = known == null ? new Pieces(form) : known;

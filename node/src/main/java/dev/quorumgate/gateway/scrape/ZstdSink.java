@@ -21,13 +21,13 @@ final class ZstdSink extends CompressingSink {
     }
 
     @Override
-    Piece compress(ByteBuilder part) {
-        return new Piece.Frame(compressor.compress(part.toByteArray()));
+    EncodedChunk compress(ByteBuilder part) {
+        return new EncodedChunk.Frame(compressor.compress(part.toByteArray()));
     }
 
     @Override
-    void writeCompressed(Piece piece) {
-        byte[] frame = ((Piece.Frame) piece).bytes();
+    void writeCompressed(EncodedChunk piece) {
+        byte[] frame = ((EncodedChunk.Frame) piece).bytes();
         write(frame, frame.length);
         hasFrame = true;
     }
@@ -37,7 +37,7 @@ final class ZstdSink extends CompressingSink {
     void finish() {
         super.finish();
         if (!hasFrame) {
-            writeCompressed(new Piece.Frame(compressor.compress(new byte[0])));
+            writeCompressed(new EncodedChunk.Frame(compressor.compress(new byte[0])));
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.cluster.model.ClusterView;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 public record ClusterInfo(
         Supplier<String> id,
         BooleanSupplier isSingleNode,
-        Configuration initial,
+        ClusterConfiguration initial,
         Supplier<Optional<RaftStatus>> status,
         Supplier<Optional<ReplicationStatistics>> statistics,
         Supplier<NodeReport> report,

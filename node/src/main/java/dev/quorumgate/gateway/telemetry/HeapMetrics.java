@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.telemetry;
 
-import dev.quorumgate.cluster.alarms.HeapUse;
+import dev.quorumgate.cluster.alarms.HeapUsage;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.IntSupplier;
@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 final class HeapMetrics {
     private HeapMetrics() {}
 
-    static void register(PrometheusRegistry registry, HeapUse use, IntSupplier waitingPushes) {
+    static void register(PrometheusRegistry registry, HeapUsage use, IntSupplier waitingPushes) {
         byPart(
                 registry,
                 use,
@@ -22,7 +22,7 @@ final class HeapMetrics {
                 use,
                 "quorumgate_heap_share_bytes",
                 "Heap budget of each part. The groups may also use what the other parts leave free. The budgets for trash, senders and keys depend on the flags and on the smallest member's heap.",
-                HeapUse.Holder::shareBytes);
+                HeapUsage.Holder::shareBytes);
         GaugeWithCallback.builder()
                 .name("quorumgate_pushes_waiting")
                 .help("HTTP pushes, pings, exports and deletions that are queued on this node.")
@@ -31,7 +31,7 @@ final class HeapMetrics {
     }
 
     private static void byPart(
-            PrometheusRegistry registry, HeapUse use, String name, String help, ToLongFunction<HeapUse.Holder> value) {
+            PrometheusRegistry registry, HeapUsage use, String name, String help, ToLongFunction<HeapUsage.Holder> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)

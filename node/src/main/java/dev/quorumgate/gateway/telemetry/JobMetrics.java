@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.gateway.jobs.JobAlert;
 import dev.quorumgate.gateway.jobs.JobProblems;
-import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.JobRunCounters;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -67,8 +67,8 @@ final class JobMetrics implements MultiCollector {
                 .name("quorumgate_job_runs")
                 .help("Runs by result: ok, failed or unfinished. All nodes have the same counts. Limited to the "
                         + JobProblems.JOBS_MAX + " jobs that failed most recently.");
-        for (Map.Entry<String, Ledger> job : problems.counts()) {
-            for (Ledger.Result result : Ledger.Result.values()) {
+        for (Map.Entry<String, JobRunCounters> job : problems.counts()) {
+            for (JobRunCounters.Result result : JobRunCounters.Result.values()) {
                 runs.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                         .labels(Labels.of(
                                 JOB, job.getKey(), "result", result.name().toLowerCase(Locale.ROOT)))

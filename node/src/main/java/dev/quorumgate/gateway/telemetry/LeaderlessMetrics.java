@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.telemetry;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.cluster.reports.MemberStatus;
@@ -16,7 +16,7 @@ final class LeaderlessMetrics {
 
     static void register(
             PrometheusRegistry registry, NodeId self, Supplier<Optional<RaftStatus>> status, MemberReports reports) {
-        Supplier<Optional<Configuration>> leaderless =
+        Supplier<Optional<ClusterConfiguration>> leaderless =
                 () -> status.get().filter(now -> now.leader().isEmpty()).map(RaftStatus::members);
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_leaderless_reachable_voters")
@@ -33,7 +33,7 @@ final class LeaderlessMetrics {
                 .help("On a node without a leader: how long a member has not responded to this node.")
                 .labelNames("member")
                 .callback(callback -> {
-                    for (MemberStatus other : reports.snapshot(leaderless.get().orElse(Configuration.NONE), self)) {
+                    for (MemberStatus other : reports.snapshot(leaderless.get().orElse(ClusterConfiguration.NONE), self)) {
                         other.silence()
                                 .ifPresent(silence -> callback.call(
                                         isReachable(other) ? 0 : silence.toMillis() / 1e3,

@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.telemetry;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.ActiveRules;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
@@ -15,13 +15,13 @@ import java.util.function.ToDoubleFunction;
 /** The limits on stored groups and series, from the flags and from the rules, and how much of each is used. */
 final class LimitMetrics {
     private final PrometheusRegistry registry;
-    private final Supplier<Groups> latest;
+    private final Supplier<StateView> latest;
     private final StoreLimits ofFlags;
 
     /** {@code rule} and {@code match} are empty for the limit of a flag. */
     private record Limit(String rule, String match, String name, long used, long max) {}
 
-    LimitMetrics(PrometheusRegistry registry, Supplier<Groups> latest, StoreLimits ofFlags) {
+    LimitMetrics(PrometheusRegistry registry, Supplier<StateView> latest, StoreLimits ofFlags) {
         this.registry = registry;
         this.latest = latest;
         this.ofFlags = ofFlags;
@@ -58,7 +58,7 @@ final class LimitMetrics {
     }
 
     private List<Limit> limits() {
-        Groups view = latest.get();
+        StateView view = latest.get();
         List<Limit> limits = new ArrayList<>();
         limits.add(new Limit("", "", "--limit.groups", view.byKey().size(), ofFlags.groups()));
         limits.add(new Limit("", "", "--limit.series", view.seriesCount(), ofFlags.series()));

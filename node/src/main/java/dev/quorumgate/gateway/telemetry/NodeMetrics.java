@@ -1,19 +1,19 @@
 package dev.quorumgate.gateway.telemetry;
 
-import dev.quorumgate.cluster.alarms.HeapUse;
+import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.reports.MemberReports;
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobProblems;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.folder.NodeId;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
@@ -42,7 +42,7 @@ public final class NodeMetrics {
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final OtlpMetrics exports = new OtlpMetrics(registry);
-    private final OwnFamilies families;
+    private final MetricSnapshotConverter families;
     private final Counter requests;
     private final PushSummary pushDuration;
     private final PushSummary pushSize;
@@ -69,7 +69,7 @@ public final class NodeMetrics {
      * @param instance label for each metric, which distinguishes the nodes
      */
     public NodeMetrics(BuildInfo build, Optional<String> instance) {
-        this.families = new OwnFamilies(instance.map(name -> new Label("instance", name)));
+        this.families = new MetricSnapshotConverter(instance.map(name -> new Label("instance", name)));
         JvmMetrics.builder().register(registry);
         registerBuildInfo(build);
         requests = Counter.builder()
@@ -183,8 +183,8 @@ public final class NodeMetrics {
     }
 
     /** Adds the size of the store. */
-    public void showStore(Supplier<Groups> latest) {
-        Supplier<Optional<Groups>> view = () -> Optional.of(latest.get());
+    public void showStore(Supplier<StateView> latest) {
+        Supplier<Optional<StateView>> view = () -> Optional.of(latest.get());
         gauge(
                 "quorumgate_store_groups",
                 "Stored groups.",
@@ -194,12 +194,12 @@ public final class NodeMetrics {
                 "quorumgate_store_series",
                 "Stored series, including the two push timestamp series of each group.",
                 view,
-                Groups::seriesCount);
+                StateView::seriesCount);
         gauge(
                 "quorumgate_store_pushed_series",
                 "Stored series without the two push timestamp series of each group, as the web UI counts them.",
                 view,
-                Groups::pushedSeriesCount);
+                StateView::pushedSeriesCount);
         gauge(
                 "quorumgate_store_families",
                 "Stored metric names.",
@@ -209,7 +209,7 @@ public final class NodeMetrics {
                 "quorumgate_store_withheld_families",
                 "Stored metric families that are omitted from scrapes because they conflict with earlier ones. Only caused by pushes without the consistency check, or from before log format 8.",
                 view,
-                Groups::withheldCount);
+                StateView::withheldCount);
         gauge(
                 "quorumgate_store_trash_bytes",
                 "Estimated size of the deleted groups in the trash.",
@@ -218,7 +218,7 @@ public final class NodeMetrics {
     }
 
     /** Adds the limits of the flags and of the rules, and their use. */
-    public void showLimits(Supplier<Groups> latest, StoreLimits ofFlags) {
+    public void showLimits(Supplier<StateView> latest, StoreLimits ofFlags) {
         new LimitMetrics(registry, latest, ofFlags).register();
     }
 
@@ -252,16 +252,16 @@ public final class NodeMetrics {
                 fails -> fails ? 1 : 0);
     }
 
-    public void showHeap(HeapUse use, IntSupplier waitingPushes) {
+    public void showHeap(HeapUsage use, IntSupplier waitingPushes) {
         HeapMetrics.register(registry, use, waitingPushes);
     }
 
-    public RuleMetrics showRules(Supplier<Groups> latest, Supplier<TableQuota> quota) {
+    public RuleMetrics showRules(Supplier<StateView> latest, Supplier<TableQuota> quota) {
         return new RuleMetrics(registry, latest, quota);
     }
 
     /** Adds the number and the size of the stored OTLP senders. */
-    public void showSenders(Supplier<Groups> latest, LongSupplier bytesMax) {
+    public void showSenders(Supplier<StateView> latest, LongSupplier bytesMax) {
         exports.showSenders(() -> latest.get().history().senders(), bytesMax);
     }
 
@@ -276,8 +276,8 @@ public final class NodeMetrics {
     }
 
     /** Returns only the metrics about jobs. They are the same on all nodes, so they have no label of this one. */
-    public static List<MetricFamily> ofJobs(JobJudge judge) {
-        return new OwnFamilies(Optional.empty()).of(new JobMetrics(() -> JobProblems.of(judge)).collect());
+    public static List<MetricFamily> ofJobs(JobEvaluator judge) {
+        return new MetricSnapshotConverter(Optional.empty()).of(new JobMetrics(() -> JobProblems.of(judge)).collect());
     }
 
     /** Counts an answered request. {@code handler} is a name of the Pushgateway, {@code method} may be in any case. */
@@ -293,7 +293,7 @@ public final class NodeMetrics {
     }
 
     /** Counts a push that was not stored. {@code idempotencyKey} is empty if the push has none. */
-    public void countRefusedPush(Reason reason, String path, String idempotencyKey) {
+    public void countRefusedPush(RefusalReason reason, String path, String idempotencyKey) {
         refusals.count(reason, path, idempotencyKey);
     }
 

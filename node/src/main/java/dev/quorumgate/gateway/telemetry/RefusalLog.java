@@ -16,7 +16,7 @@ public final class RefusalLog {
     private static final int ENTRIES_MAX = 200;
     private static final int ENTRIES_PER_JOB_MAX = 20;
 
-    private final RefusalTally tally = new RefusalTally();
+    private final RefusalCounts tally = new RefusalCounts();
 
     /** The oldest one first. */
     private final List<RefusedPush> entries = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class RefusalLog {
     }
 
     /** Returns the numbers since the start of the node. */
-    public RefusalTally tally() {
+    public RefusalCounts tally() {
         return tally;
     }
 

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.telemetry;
 
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.Hash64;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -26,7 +26,7 @@ final class RefusalMetrics {
                 .labelNames("reason")
                 .register(registry);
         // An alert can notice the first refusal only if the counter existed with 0 before.
-        for (Reason reason : Reason.values()) {
+        for (RefusalReason reason : RefusalReason.values()) {
             refused.initLabelValues(reason.label());
         }
         overLimit = Counter.builder()
@@ -36,13 +36,13 @@ final class RefusalMetrics {
                 .register(registry);
     }
 
-    void count(Reason reason, String path, String idempotencyKey) {
+    void count(RefusalReason reason, String path, String idempotencyKey) {
         // HAProxy gives each push a key, and repeats the push on the same node if no other one is left.
-        if (reason == Reason.UNAVAILABLE && !idempotencyKey.isEmpty() && isRepeated(path, idempotencyKey)) {
+        if (reason == RefusalReason.UNAVAILABLE && !idempotencyKey.isEmpty() && isRepeated(path, idempotencyKey)) {
             return;
         }
         refused.labelValues(reason.label()).inc();
-        if (reason == Reason.STORE_LIMIT || reason == Reason.RULE_LIMIT) {
+        if (reason == RefusalReason.STORE_LIMIT || reason == RefusalReason.RULE_LIMIT) {
             overLimit.inc();
         }
     }

@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.telemetry;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -14,7 +14,7 @@ public final class RuleMetrics {
     private final Counter expired;
     private final Counter expiredSeries;
 
-    RuleMetrics(PrometheusRegistry registry, Supplier<Groups> latest, Supplier<TableQuota> quota) {
+    RuleMetrics(PrometheusRegistry registry, Supplier<StateView> latest, Supplier<TableQuota> quota) {
         expired = Counter.builder()
                 .name("quorumgate_groups_expired_total")
                 .help("Groups whose metrics or push times expired while this node was the leader.")
@@ -27,7 +27,7 @@ public final class RuleMetrics {
                 .name("quorumgate_idempotency_window_seconds")
                 .help("Time for which a retry with an Idempotency-Key is recognized.")
                 .callback(callback -> {
-                    Groups view = latest.get();
+                    StateView view = latest.get();
                     callback.call((double) view.history()
                             .keys()
                             .window(view.position().timeNanos(), quota.get().keys())

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.auth;
 
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.server.Refusals;
+import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import io.javalin.http.Context;
@@ -16,17 +16,17 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
-/** Runs before every request, also one without a route: asks the {@link Admission}, and sets the configured headers. */
+/** Runs before every request, also one without a route: asks the {@link RequestAuthenticator}, and sets the configured headers. */
 public final class AuthHandler implements Handler {
     private static final String EARLY = Early.class.getName();
 
-    private final Admission admission;
+    private final RequestAuthenticator admission;
     private final Set<String> publicPaths;
     private final RequestBodies bodies;
 
-    private record Early(CompletableFuture<Admission.Decision> decision) {}
+    private record Early(CompletableFuture<RequestAuthenticator.Decision> decision) {}
 
-    public AuthHandler(Admission admission, NodeConfig.Web web, RequestBodies bodies) {
+    public AuthHandler(RequestAuthenticator admission, NodeConfig.Web web, RequestBodies bodies) {
         this.admission = admission;
         this.bodies = bodies;
         this.publicPaths = web.publicHealth()
@@ -39,12 +39,12 @@ public final class AuthHandler implements Handler {
 
     /** Decides about a request before it reaches Javalin, and returns whether it is admitted. {@link #handle} follows that decision. */
     public CompletableFuture<Boolean> decideEarly(Request request) {
-        CompletableFuture<Admission.Decision> decision = decide(request);
+        CompletableFuture<RequestAuthenticator.Decision> decision = decide(request);
         request.setAttribute(EARLY, new Early(decision));
         return decision.thenApply(known -> known.denial().isEmpty());
     }
 
-    private CompletableFuture<Admission.Decision> decide(Request request) {
+    private CompletableFuture<RequestAuthenticator.Decision> decide(Request request) {
         return admission.decide(
                 request.getHeaders().get(HttpHeader.AUTHORIZATION),
                 () -> Request.getRemoteAddr(request),
@@ -58,7 +58,7 @@ public final class AuthHandler implements Handler {
             return;
         }
         Request request = Requests.sent(ctx);
-        CompletableFuture<Admission.Decision> decision =
+        CompletableFuture<RequestAuthenticator.Decision> decision =
                 request.getAttribute(EARLY) instanceof Early early ? early.decision : decide(request);
         if (decision.isDone()) {
             follow(decision.join(), ctx);
@@ -73,9 +73,9 @@ public final class AuthHandler implements Handler {
         return publicPaths.contains(Requests.rawPath(ctx)) && ctx.method().equals(HandlerType.GET);
     }
 
-    private void follow(Admission.Decision decision, Context ctx) {
-        Admission.Denial denial = decision.denial().orElse(null);
-        if (denial != Admission.Denial.RATE_LIMIT) {
+    private void follow(RequestAuthenticator.Decision decision, Context ctx) {
+        RequestAuthenticator.Denial denial = decision.denial().orElse(null);
+        if (denial != RequestAuthenticator.Denial.RATE_LIMIT) {
             admission.config().headers().forEach(ctx::header);
         }
         if (denial == null) {
@@ -94,14 +94,14 @@ public final class AuthHandler implements Handler {
     }
 
     /** The request reaches no other handler, so it is not counted for its route either. */
-    private void refuse(Context ctx, Admission.Denial denial) {
-        if (denial == Admission.Denial.NO_PASSWORD) {
+    private void refuse(Context ctx, RequestAuthenticator.Denial denial) {
+        if (denial == RequestAuthenticator.Denial.NO_PASSWORD) {
             ctx.header(Header.WWW_AUTHENTICATE, "Basic");
-        } else if (denial == Admission.Denial.TOO_MANY_PASSWORDS) {
+        } else if (denial == RequestAuthenticator.Denial.TOO_MANY_PASSWORDS) {
             ctx.header(Header.RETRY_AFTER, "1");
         }
         ctx.skipRemainingHandlers();
-        Refusals.sendPlain(ctx, denial.status(), denial.text());
+        ErrorResponses.sendPlain(ctx, denial.status(), denial.text());
         bodies.discardIfRefused(ctx);
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorumgate.http.auth;
 
 import dev.quorumgate.config.AllowedOrigins;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Lets the web pages of the origins in {@code --web.cors.origin} use the routes with the guard {@link Guard#CORS}. Without that flag it does
+ * Lets the web pages of the origins in {@code --web.cors.origin} use the routes with the guard {@link RouteGuard#CORS}. Without that flag it does
  * nothing.
  *
  * <p>A browser can add a remembered password or a client certificate to the request of any page. Only an origin that the flag {@link
@@ -57,7 +57,7 @@ public final class Cors {
 
     /** Learns a route. All are added before the server starts. */
     public void add(HandlerMetaInfo route) {
-        if (isOn() && route.getRoles().contains(Guard.CORS)) {
+        if (isOn() && route.getRoles().contains(RouteGuard.CORS)) {
             routes.add(new Route(route.getHttpMethod().name(), new PathParser(route.getPath(), router)));
         }
     }
@@ -84,9 +84,9 @@ public final class Cors {
             ctx.header(Header.ACCESS_CONTROL_ALLOW_METHODS, method);
             ctx.header(Header.ACCESS_CONTROL_ALLOW_HEADERS, REQUEST_HEADERS);
             ctx.header(Header.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS);
-            Answer.empty(ctx, 200);
+            PlainResponse.empty(ctx, 200);
         } else {
-            Answer.error(ctx, 403, notAllowed(ctx));
+            PlainResponse.error(ctx, 403, notAllowed(ctx));
         }
     }
 
@@ -102,7 +102,7 @@ public final class Cors {
      * that is not allowed, the page would see a failure, and a retry would count twice.
      */
     void check(Context ctx) {
-        String origin = allowedOrigin(ctx).orElseThrow(() -> new RequestException(Reason.FORBIDDEN, notAllowed(ctx)));
+        String origin = allowedOrigin(ctx).orElseThrow(() -> new RequestException(RefusalReason.FORBIDDEN, notAllowed(ctx)));
         if (origins.orElseThrow().names(origin)) {
             return;
         }
@@ -110,11 +110,11 @@ public final class Cors {
                 + " explicitly, so pages from that origin cannot use ";
         // A page cannot bring a certificate of its own, and browsers differ in when they leave out the user's.
         if (AuthHandler.clientCertificate(Requests.sent(ctx)).isPresent()) {
-            throw new RequestException(Reason.FORBIDDEN, unnamed + "the browser's client certificate");
+            throw new RequestException(RefusalReason.FORBIDDEN, unnamed + "the browser's client certificate");
         }
         if (!Requests.userNames(ctx).isEmpty() && !followsPreflight(ctx)) {
             throw new RequestException(
-                    Reason.FORBIDDEN,
+                    RefusalReason.FORBIDDEN,
                     unnamed + "a password that the browser may have remembered. A page that sets Authorization itself"
                             + " must use PUT, or POST with Content-Type: application/octet-stream");
         }

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.auth;
 
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.Requests;
 import io.javalin.http.Context;
@@ -31,14 +31,14 @@ public final class CsrfCheck {
     void check(Context ctx) {
         if (ctx.method().equals(HandlerType.GET) && ctx.header(SITE) == null && isBrowser(ctx)) {
             throw new RequestException(
-                    Reason.FORBIDDEN,
+                    RefusalReason.FORBIDDEN,
                     "over plain HTTP, browsers do not report which site triggered a request, so this request is not allowed to change data; use curl, or POST");
         }
         // A proxy may change the host name, so Origin alone decides only where no preflight protects.
         boolean isChecked = ctx.header(SITE) != null || Requests.method(ctx).equals("POST");
         if (isChecked && isForeign(ctx)) {
             throw new RequestException(
-                    Reason.FORBIDDEN,
+                    RefusalReason.FORBIDDEN,
                     "the request comes from a page on another site. If the node is behind a proxy that changes the host name, start it with --web.external-url=https://HOST/PATH");
         }
     }

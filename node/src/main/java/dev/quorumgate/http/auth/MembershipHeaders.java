@@ -1,6 +1,6 @@
 package dev.quorumgate.http.auth;
 
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import io.javalin.http.Context;
@@ -29,7 +29,7 @@ public final class MembershipHeaders {
     public void refuseIfSingle(Context ctx) {
         Optional<String> refusal = refusal(ctx.header(EXPECT));
         if (refusal.isPresent()) {
-            throw new RequestException(Reason.UNAVAILABLE, refusal.get());
+            throw new RequestException(RefusalReason.UNAVAILABLE, refusal.get());
         }
     }
 

@@ -8,10 +8,10 @@ import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +37,9 @@ public final class GroupsV2 {
      * Returns one page of a list.
      *
      * @param names rules by which paths are read, also in the other methods
-     * @throws TooMuchToMatchException if the patterns of the query take too long
+     * @throws SelectorTooExpensiveException if the patterns of the query take too long
      */
-    public static JsonDocument list(Groups view, GroupQuery query, NameRules names) throws TooMuchToMatchException {
+    public static JsonDocument list(StateView view, GroupQuery query, NameRules names) throws SelectorTooExpensiveException {
         GroupPage page = GroupPage.of(view, query);
         return JsonDocument.of(json -> {
             GroupsV2 groups = new GroupsV2(json, names);
@@ -64,7 +64,7 @@ public final class GroupsV2 {
      *
      * @param values whether to include the metrics
      */
-    public static JsonDocument one(Groups view, Group group, boolean values, NameRules names) {
+    public static JsonDocument one(StateView view, Group group, boolean values, NameRules names) {
         return JsonDocument.of(json -> {
             GroupsV2 groups = new GroupsV2(json, names);
             json.writeStartObject();
@@ -79,12 +79,12 @@ public final class GroupsV2 {
     }
 
     /** Returns the group with exactly this key. */
-    public static Optional<Group> find(Groups view, GroupingKey key) {
+    public static Optional<Group> find(StateView view, GroupingKey key) {
         return Optional.ofNullable(view.byKey().get(key));
     }
 
     /** Returns the groups that a deletion would remove. */
-    public static JsonDocument wouldDelete(Groups view, List<Group> matching, boolean isPartial, NameRules names) {
+    public static JsonDocument wouldDelete(StateView view, List<Group> matching, boolean isPartial, NameRules names) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", true);

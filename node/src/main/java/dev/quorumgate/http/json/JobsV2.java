@@ -3,16 +3,16 @@ package dev.quorumgate.http.json;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.gateway.delete.Retirement;
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.ZoneOffset;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
@@ -23,7 +23,7 @@ public final class JobsV2 {
 
     private JobsV2() {}
 
-    public static JsonDocument jobs(Groups view, ClusterView members, JobQuery query, JobJudge judge, JobList jobs) {
+    public static JsonDocument jobs(StateView view, ClusterView members, JobQuery query, JobEvaluator judge, JobList jobs) {
         Timestamps times = new Timestamps(ZoneOffset.UTC);
         return JsonDocument.of(json -> {
             json.writeStartObject();
@@ -38,7 +38,7 @@ public final class JobsV2 {
     }
 
     /** Only a job that is asked for by its name has its checks and the outputs of its runs. A list of them would be too large. */
-    public static List<Job> page(JobQuery query, JobJudge judge, JobList jobs) {
+    public static List<Job> page(JobQuery query, JobEvaluator judge, JobList jobs) {
         return jobs.page(query.offset(), query.limit()).stream()
                 .map(job -> query.job().isEmpty() ? job : judge.job(job.name()).orElse(job))
                 .toList();
@@ -49,7 +49,7 @@ public final class JobsV2 {
         return JsonDocument.of(json -> write(json, job, new Timestamps(ZoneOffset.UTC)));
     }
 
-    public static JsonDocument wouldRetire(Groups view, Retirement.Preview preview) {
+    public static JsonDocument wouldRetire(StateView view, Retirement.Preview preview) {
         return JsonDocument.of(json -> {
             json.writeStartObject().writeBooleanProperty("dry_run", true);
             if (preview.isPartial()) {
@@ -185,7 +185,7 @@ public final class JobsV2 {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, Fault fault, Timestamps times) {
+    private static void write(JsonGenerator json, FailureCause fault, Timestamps times) {
         json.writeStartObject();
         json.writeStringProperty("time", times.format(fault.timeNanos()));
         json.writeStringProperty("reason", fault.reason());
@@ -214,7 +214,7 @@ public final class JobsV2 {
         json.writeEndObject();
     }
 
-    private static void writeOutput(JsonGenerator json, Fault fault, Timestamps times) {
+    private static void writeOutput(JsonGenerator json, FailureCause fault, Timestamps times) {
         json.writeStartObject();
         json.writeStringProperty("time", times.format(fault.timeNanos()));
         MetricJson.writeLabels(json, fault.key().labels());

@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -31,11 +31,11 @@ public final class MetricsV1 {
     }
 
     /** Returns all groups of a view, with times in {@code zone}. */
-    public static JsonDocument of(Groups groups, ZoneId zone) {
+    public static JsonDocument of(StateView groups, ZoneId zone) {
         return EnvelopeV1.of(json -> new MetricsV1(json, zone).writeGroups(groups));
     }
 
-    private void writeGroups(Groups groups) {
+    private void writeGroups(StateView groups) {
         json.writeStartArray();
         groups.byKey().forEachEntry((key, group) -> write(group));
         json.writeEndArray();

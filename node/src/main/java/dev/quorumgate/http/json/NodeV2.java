@@ -1,9 +1,9 @@
 package dev.quorumgate.http.json;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Comparator;
@@ -29,13 +29,13 @@ public final class NodeV2 {
      */
     public static JsonDocument cluster(
             String node,
-            Configuration initial,
+            ClusterConfiguration initial,
             Optional<RaftStatus> status,
             Optional<String> unreadyBecause,
             Optional<String> unhealthyBecause) {
         return JsonDocument.of(json -> {
             Optional<String> leader = status.flatMap(RaftStatus::leader);
-            Configuration members = status.map(RaftStatus::members)
+            ClusterConfiguration members = status.map(RaftStatus::members)
                     .filter(known -> !known.all().isEmpty())
                     .orElse(initial);
             List<Member> voters = members.allVoters();
@@ -86,7 +86,7 @@ public final class NodeV2 {
      * @param now current time, to compute how long the node has been running
      */
     public static JsonDocument status(
-            Map<String, String> build, Map<String, String> flags, Instant startedAt, Instant now, Groups latest) {
+            Map<String, String> build, Map<String, String> flags, Instant startedAt, Instant now, StateView latest) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeName("build").writeStartObject();

@@ -8,7 +8,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -65,7 +65,7 @@ public final class PushReport {
     }
 
     /** Writes the effect of a push on its group, together with the other pushes of the request. */
-    private static void writeEffect(JsonGenerator json, Groups before, Groups after, Command.Push push) {
+    private static void writeEffect(JsonGenerator json, StateView before, StateView after, Command.Push push) {
         Set<String> held = names(before, push.key());
         Set<String> kept = names(after, push.key());
         Set<String> pushed = new TreeSet<>(CodePointOrder.INSTANCE);
@@ -77,7 +77,7 @@ public final class PushReport {
         writeNames(json, "removed_families", without(held, kept));
     }
 
-    private static Set<String> names(Groups view, GroupingKey key) {
+    private static Set<String> names(StateView view, GroupingKey key) {
         Group group = view.byKey().get(key);
         Set<String> names = new TreeSet<>(CodePointOrder.INSTANCE);
         if (group != null) {

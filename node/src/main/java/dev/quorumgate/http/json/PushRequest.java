@@ -1,7 +1,7 @@
 package dev.quorumgate.http.json;
 
 import dev.quorumgate.common.text.Utf16;
-import dev.quorumgate.gateway.push.PushPart;
+import dev.quorumgate.gateway.push.MultiPushItem;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -47,7 +47,7 @@ public final class PushRequest {
      * @param bytesMax maximum length of each text in it
      * @throws InvalidParameterException if the request is not JSON, or has another structure
      */
-    public static List<PushPart> parse(InputStream in, int bytesMax) throws InvalidParameterException {
+    public static List<MultiPushItem> parse(InputStream in, int bytesMax) throws InvalidParameterException {
         JsonFactory factory = JsonFactory.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .streamReadConstraints(StreamReadConstraints.builder()
@@ -83,8 +83,8 @@ public final class PushRequest {
         return new String(excerpt.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
-    private List<PushPart> pushes() throws InvalidParameterException {
-        List<PushPart> pushes = new ArrayList<>();
+    private List<MultiPushItem> pushes() throws InvalidParameterException {
+        List<MultiPushItem> pushes = new ArrayList<>();
         json.nextToken();
         expect(JsonToken.START_OBJECT, "body");
         while (json.nextToken() != JsonToken.END_OBJECT) {
@@ -108,7 +108,7 @@ public final class PushRequest {
         return pushes;
     }
 
-    private PushPart push(String place) throws InvalidParameterException {
+    private MultiPushItem push(String place) throws InvalidParameterException {
         @Nullable SortedMap<String, String> labels = null;
         Optional<Boolean> replacesGroup = Optional.empty();
         String contentType = "";
@@ -136,7 +136,7 @@ public final class PushRequest {
             throw new InvalidParameterException(
                     place, place + ": expected labels, method (PUT or POST), and body or body_base64");
         }
-        return new PushPart(
+        return new MultiPushItem(
                 labels, replacesGroup.get() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES, contentType, body);
     }
 

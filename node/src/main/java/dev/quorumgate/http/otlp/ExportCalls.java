@@ -4,11 +4,11 @@ import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
-import dev.quorumgate.http.auth.Admission;
-import dev.quorumgate.http.server.Ticket;
+import dev.quorumgate.http.auth.RequestAuthenticator;
+import dev.quorumgate.http.server.QueueTicket;
 import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.grpc.Grpc;
@@ -43,11 +43,11 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
     private static final Metadata.Key<String> FORWARDED_FOR = header("x-forwarded-for");
 
     private final OtlpReceiver receiver;
-    private final Admission admission;
+    private final RequestAuthenticator admission;
     private final TrustedProxies proxies;
     private final Executor executor;
 
-    ExportCalls(OtlpReceiver receiver, Admission admission, TrustedProxies proxies, Executor executor) {
+    ExportCalls(OtlpReceiver receiver, RequestAuthenticator admission, TrustedProxies proxies, Executor executor) {
         this.receiver = receiver;
         this.admission = admission;
         this.proxies = proxies;
@@ -61,11 +61,11 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
     @Override
     public ServerCall.Listener<InputStream> startCall(
             ServerCall<InputStream, ExportMetricsServiceResponse> call, Metadata headers) {
-        ArrivingMessage message = ArrivingMessage.CURRENT.get();
+        InboundMessage message = InboundMessage.CURRENT.get();
         InetSocketAddress source = source(call, headers);
         String idempotencyKey = Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), "");
-        Ticket ticket = message.ticket();
-        CompletableFuture<Admission.Decision> decided = admission.decide(
+        QueueTicket ticket = message.ticket();
+        CompletableFuture<RequestAuthenticator.Decision> decided = admission.decide(
                 headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> certificate(call));
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<ExportMetricsServiceResponse> response = turn.thenCompose(begun -> decided)
@@ -96,13 +96,13 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
     }
 
     private Client client(
-            Admission.Decision decision,
+            RequestAuthenticator.Decision decision,
             InetSocketAddress source,
             String idempotencyKey,
             ServerCall<?, ?> call,
-            Ticket ticket) {
+            QueueTicket ticket) {
         decision.denial().ifPresent(denial -> {
-            Status status = denial == Admission.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
+            Status status = denial == RequestAuthenticator.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
             throw status.withDescription(denial.text()).asRuntimeException();
         });
         return new Client(
@@ -150,7 +150,7 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         if (failure instanceof RequestException refusal) {
             Status status = refusal.reason().isTemporary()
                     ? Status.UNAVAILABLE
-                    : refusal.reason() == Reason.FORBIDDEN ? Status.PERMISSION_DENIED : Status.INVALID_ARGUMENT;
+                    : refusal.reason() == RefusalReason.FORBIDDEN ? Status.PERMISSION_DENIED : Status.INVALID_ARGUMENT;
             return status.withDescription(ControlCharacters.escape(refusal.text()));
         }
         if (failure instanceof StatusRuntimeException denied) {

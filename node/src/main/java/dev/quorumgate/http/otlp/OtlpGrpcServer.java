@@ -2,12 +2,12 @@ package dev.quorumgate.http.otlp;
 
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.auth.Admission;
+import dev.quorumgate.http.auth.RequestAuthenticator;
 import dev.quorumgate.http.auth.MembershipHeaders;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.server.TrustedProxies;
-import dev.quorumgate.http.server.jetty.StoppingConnector;
+import dev.quorumgate.http.server.jetty.GracefulConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.grpc.Attributes;
 import io.grpc.Decompressor;
@@ -92,7 +92,7 @@ public final class OtlpGrpcServer implements Closeable {
     public OtlpGrpcServer(
             ListenAddress address,
             OtlpReceiver receiver,
-            Admission admission,
+            RequestAuthenticator admission,
             MembershipHeaders membership,
             WebConfigFile webConfig,
             NodeConfig.Web web,
@@ -110,9 +110,9 @@ public final class OtlpGrpcServer implements Closeable {
                         membership))
                 .addService(refusing(TraceServiceGrpc.SERVICE_NAME, "traces"))
                 .addService(refusing(LogsServiceGrpc.SERVICE_NAME, "logs"));
-        MessageWatch watch = new MessageWatch(
+        InboundFrameTracker watch = new InboundFrameTracker(
                 webConfig.state().tls().isPresent() ? tls(webConfig) : InternalProtocolNegotiators.serverPlaintext(),
-                () -> new ArrivingMessage(limits, workers));
+                () -> new InboundMessage(limits, workers));
         builder.protocolNegotiator(watch).addStreamTracerFactory(watch);
         limit(builder, http);
         this.server = builder.build().start();
@@ -153,7 +153,7 @@ public final class OtlpGrpcServer implements Closeable {
     }
 
     private static void limit(NettyServerBuilder builder, HttpServer http) {
-        // ArrivingMessage has the real limit. That of gRPC would close the whole connection.
+        // InboundMessage has the real limit. That of gRPC would close the whole connection.
         builder.maxInboundMessageSize(Integer.MAX_VALUE)
                 .decompressorRegistry(DecompressorRegistry.getDefaultInstance().with(STILL_GZIP, true))
                 .addTransportFilter(new ConnectionLimit(http))
@@ -209,7 +209,7 @@ public final class OtlpGrpcServer implements Closeable {
     public void close() {
         server.shutdown();
         try {
-            server.awaitTermination(StoppingConnector.STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            server.awaitTermination(GracefulConnector.STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

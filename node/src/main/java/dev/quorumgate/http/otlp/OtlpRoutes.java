@@ -2,11 +2,11 @@ package dev.quorumgate.http.otlp;
 
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.push.HintHeader;
 import dev.quorumgate.http.server.OtlpAnswer;
-import dev.quorumgate.http.server.Refusals;
+import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
@@ -29,7 +29,7 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
                     .refuse(
                             client,
                             new RequestException(
-                                    Reason.UNSUPPORTED_TYPE,
+                                    RefusalReason.UNSUPPORTED_TYPE,
                                     encoding.isEmpty()
                                             ? "OTLP needs Content-Type: application/x-protobuf or application/json; send the Prometheus text format to /metrics/job/JOB"
                                             : "this Content-Encoding is not supported; use gzip, or none"));
@@ -42,6 +42,6 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
 
     /** Returns the handler for {@code traces} or {@code logs}. These are no refused pushes, because the metrics of their sender arrive. */
     public static Handler refusing(String signal) {
-        return ctx -> Refusals.send(new RequestException(Reason.NOT_FOUND, OtlpReceiver.onlyMetrics(signal)), ctx);
+        return ctx -> ErrorResponses.send(new RequestException(RefusalReason.NOT_FOUND, OtlpReceiver.onlyMetrics(signal)), ctx);
     }
 }

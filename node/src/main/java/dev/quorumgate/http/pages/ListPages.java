@@ -7,9 +7,9 @@ import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.JobSearch;
 import dev.quorumgate.gateway.query.Parameters;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
-import dev.quorumgate.http.pages.view.Frame;
+import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.GroupFilter;
 import dev.quorumgate.http.pages.view.GroupsPage;
 import dev.quorumgate.http.pages.view.JobPage;
@@ -23,7 +23,7 @@ import dev.quorumgate.http.pages.view.TrashPage;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.util.List;
@@ -45,15 +45,15 @@ final class ListPages {
 
     /** Answers with one of the lists. */
     interface Page {
-        void send(Context ctx, Frame frame, PageData data)
-                throws IOException, InvalidParameterException, TooMuchToMatchException;
+        void send(Context ctx, PageLayout frame, PageData data)
+                throws IOException, InvalidParameterException, SelectorTooExpensiveException;
     }
 
     /** Sends a list, or explains what is wrong with the request for it. */
-    static void send(Page page, Context ctx, Frame frame, PageData data) throws IOException {
+    static void send(Page page, Context ctx, PageLayout frame, PageData data) throws IOException {
         try {
             page.send(ctx, frame, data);
-        } catch (InvalidParameterException | TooMuchToMatchException e) {
+        } catch (InvalidParameterException | SelectorTooExpensiveException e) {
             PageAnswer.send(ctx, 400, Pages.invalid(frame, search(ctx), String.valueOf(e.getMessage())));
         }
     }
@@ -65,17 +65,17 @@ final class ListPages {
                 && !given(ctx, "failing", "sort", "order", "cursor").isEmpty();
     }
 
-    void jobs(Context ctx, Frame frame, PageData data)
-            throws IOException, InvalidParameterException, TooMuchToMatchException {
+    void jobs(Context ctx, PageLayout frame, PageData data)
+            throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         JobQuery query = JobQuery.of(parameters(ctx, "state", "sort", "order", "offset"));
-        JobList found = JobList.of(data.judge(), JobSearch.names(Search.of(search(ctx)), data.judge()), query.order());
+        JobList found = JobList.of(data.judge(), JobSearch.names(SearchQuery.of(search(ctx)), data.judge()), query.order());
         JobsPage page = JobsPage.of(found, search(ctx), query, data);
         if (!PageAnswer.isKnown(ctx, frame, data, List.of(page))) {
             PageAnswer.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
         }
     }
 
-    void job(Context ctx, Frame frame, PageData data) throws IOException, InvalidParameterException {
+    void job(Context ctx, PageLayout frame, PageData data) throws IOException, InvalidParameterException {
         String name = parameter(ctx, "name", "");
         Optional<JobPage> page = JobPage.of(name, parameter(ctx, "check", ""), offset(ctx), data, frame, names);
         if (page.isEmpty()) {
@@ -85,8 +85,8 @@ final class ListPages {
         }
     }
 
-    void groups(Context ctx, Frame frame, PageData data)
-            throws IOException, InvalidParameterException, TooMuchToMatchException {
+    void groups(Context ctx, PageLayout frame, PageData data)
+            throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         GroupQuery query = groupQuery(ctx);
         GroupFilter filter =
                 new GroupFilter(search(ctx), parameters(ctx, "failing").isOn("failing"), query.order());
@@ -96,12 +96,12 @@ final class ListPages {
         }
     }
 
-    void refused(Context ctx, Frame frame, PageData data)
-            throws IOException, InvalidParameterException, TooMuchToMatchException {
+    void refused(Context ctx, PageLayout frame, PageData data)
+            throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         String search = search(ctx);
         RefusedPage page = RefusedPage.of(
                 search,
-                Search.of(search).refusedPushes(data.refused()),
+                SearchQuery.of(search).refusedPushes(data.refused()),
                 offset(ctx),
                 data.members().silentNames());
         if (!PageAnswer.isKnown(ctx, frame, data, List.of())) {
@@ -109,17 +109,17 @@ final class ListPages {
         }
     }
 
-    void trash(Context ctx, Frame frame, PageData data)
-            throws IOException, InvalidParameterException, TooMuchToMatchException {
+    void trash(Context ctx, PageLayout frame, PageData data)
+            throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         String search = search(ctx);
-        TrashQuery query = new TrashQuery(Search.of(search), OptionalLong.empty(), OptionalLong.empty());
+        TrashQuery query = new TrashQuery(SearchQuery.of(search), OptionalLong.empty(), OptionalLong.empty());
         TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(ctx), frame::mayDelete);
         if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.groups(), page.series()))) {
             PageAnswer.send(ctx, 200, Pages.trash(frame, page));
         }
     }
 
-    void rules(Context ctx, Frame frame, PageData data) throws IOException, TooMuchToMatchException {
+    void rules(Context ctx, PageLayout frame, PageData data) throws IOException, SelectorTooExpensiveException {
         if (!PageAnswer.isKnown(ctx, frame, data, List.of())) {
             PageAnswer.send(ctx, 200, Pages.rules(frame, RulesPage.of(data.groups(), frame.user())));
         }
@@ -131,7 +131,7 @@ final class ListPages {
         if (parameters.putIfAbsent("sort", List.of("age")) == null) {
             parameters.putIfAbsent("order", List.of("asc"));
         }
-        parameters.put(Search.PARAMETER, List.of(search(ctx)));
+        parameters.put(SearchQuery.PARAMETER, List.of(search(ctx)));
         parameters.put("limit", List.of(Integer.toString(Paging.ROWS)));
         return GroupQuery.of(Parameters.of(parameters, GroupQuery.parameters()));
     }

@@ -1,13 +1,13 @@
 package dev.quorumgate.http.pages;
 
 import dev.quorumgate.gateway.scrape.Compression;
-import dev.quorumgate.http.pages.view.Frame;
+import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.scrape.AcceptEncoding;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
@@ -51,7 +51,7 @@ final class PageAnswer {
         ctx.header("Vary", "Accept-Encoding");
         if (body.length < COMPRESSED_MIN
                 || AcceptEncoding.preferred(Requests.header(ctx, "Accept-Encoding")) != Compression.GZIP) {
-            Answer.bytes(ctx, status, type, body);
+            PlainResponse.bytes(ctx, status, type, body);
             return;
         }
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 4);
@@ -59,7 +59,7 @@ final class PageAnswer {
             out.write(body);
         }
         ctx.header("Content-Encoding", "gzip");
-        Answer.bytes(ctx, status, type, compressed.toByteArray());
+        PlainResponse.bytes(ctx, status, type, compressed.toByteArray());
     }
 
     /**
@@ -68,8 +68,8 @@ final class PageAnswer {
      *
      * @param timed the parts of the page that change with time alone
      */
-    static boolean isKnown(Context ctx, Frame frame, PageData data, List<?> timed) {
-        Groups view = data.groups();
+    static boolean isKnown(Context ctx, PageLayout frame, PageData data, List<?> timed) {
+        StateView view = data.groups();
         long state =
                 Hash64.mix(view.position().comparableHash(), view.position().appliedIndex());
         long around = Hash64.mix(
@@ -86,7 +86,7 @@ final class PageAnswer {
         if (!tag.equals(ctx.header("If-None-Match"))) {
             return false;
         }
-        Answer.empty(ctx, 304);
+        PlainResponse.empty(ctx, 304);
         return true;
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages;
 
 import dev.quorumgate.common.text.Sha256;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class PageAsset implements Handler {
             "icon.svg",
             "image/svg+xml",
             "README.md",
-            Answer.PLAIN_TEXT);
+            PlainResponse.PLAIN_TEXT);
 
     private final byte[] content;
     private final String type;
@@ -58,7 +58,7 @@ public final class PageAsset implements Handler {
         ctx.header("Cache-Control", "no-cache");
         ctx.header("X-Content-Type-Options", "nosniff");
         if (tag.equals(ctx.header("If-None-Match"))) {
-            Answer.empty(ctx, 304);
+            PlainResponse.empty(ctx, 304);
         } else {
             PageAnswer.sendCompressed(ctx, 200, type, content);
         }

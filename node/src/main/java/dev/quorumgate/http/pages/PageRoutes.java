@@ -5,18 +5,18 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.request.ConcurrencyLimit;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.gateway.scrape.GroupTextWriter;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.pages.view.ClusterPage;
-import dev.quorumgate.http.pages.view.Frame;
+import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.ManualPage;
 import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.StatusPage;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /** The web pages. They work with and without a majority, and say whether they are current. */
 public final class PageRoutes {
-    private final PageViews views;
+    private final PageDataLoader views;
     private final ConcurrencyLimit renderers =
             new ConcurrencyLimit(ServerLimits.PAGES_MAX, ServerLimits.PAGES_WAITING_MAX, "pages");
     private final ListPages lists;
@@ -46,7 +46,7 @@ public final class PageRoutes {
     private final NameRules names;
 
     public PageRoutes(
-            PageViews views,
+            PageDataLoader views,
             LinearizableReads reads,
             NodeInfo info,
             ClusterInfo cluster,
@@ -66,29 +66,29 @@ public final class PageRoutes {
         if (ListPages.asksForGroups(ctx)) {
             groups(ctx);
         } else {
-            list(ctx, Frame.Tab.JOBS, lists::jobs);
+            list(ctx, PageLayout.Tab.JOBS, lists::jobs);
         }
     }
 
     public void groups(Context ctx) {
-        list(ctx, Frame.Tab.GROUPS, lists::groups);
+        list(ctx, PageLayout.Tab.GROUPS, lists::groups);
     }
 
     public void refused(Context ctx) {
-        list(ctx, Frame.Tab.REFUSED, lists::refused);
+        list(ctx, PageLayout.Tab.REFUSED, lists::refused);
     }
 
     public void trash(Context ctx) {
-        list(ctx, Frame.Tab.TRASH, lists::trash);
+        list(ctx, PageLayout.Tab.TRASH, lists::trash);
     }
 
     public void rules(Context ctx) {
-        list(ctx, Frame.Tab.RULES, lists::rules);
+        list(ctx, PageLayout.Tab.RULES, lists::rules);
     }
 
     /** Responds with a page. */
     private interface Use {
-        void of(PageViews.Seen seen) throws IOException;
+        void of(PageDataLoader.Seen seen) throws IOException;
     }
 
     private void render(Context ctx, Use use) {
@@ -97,25 +97,25 @@ public final class PageRoutes {
                 .thenComposeAsync(
                         seen -> renderers.run(
                                 () -> {
-                                    Answer.unchecked(() -> use.of(seen.get()));
+                                    PlainResponse.unchecked(() -> use.of(seen.get()));
                                     return null;
                                 },
                                 pool),
                         pool));
     }
 
-    private void list(Context ctx, Frame.Tab tab, ListPages.Page page) {
+    private void list(Context ctx, PageLayout.Tab tab, ListPages.Page page) {
         render(ctx, seen -> ListPages.send(page, ctx, views.frame(ctx, tab, seen), seen.data()));
     }
 
     public void job(Context ctx) {
-        list(ctx, Frame.Tab.JOBS, lists::job);
+        list(ctx, PageLayout.Tab.JOBS, lists::job);
     }
 
     public void group(Context ctx) {
         Optional<GroupingKey> key = key(ctx);
         render(ctx, seen -> {
-            Frame frame = views.frame(ctx, Frame.Tab.GROUPS, seen);
+            PageLayout frame = views.frame(ctx, PageLayout.Tab.GROUPS, seen);
             Optional<Group> group = key.flatMap(it -> GroupsV2.find(seen.groups(), it));
             if (group.isEmpty()) {
                 PageAnswer.send(ctx, 404, Pages.failure(frame, "No such group", missing(key)));
@@ -136,11 +136,11 @@ public final class PageRoutes {
         ctx.future(() -> reads.answer(ctx, (groups, out) -> {
             Optional<Group> group = key.flatMap(it -> GroupsV2.find(groups, it));
             if (group.isEmpty()) {
-                throw new RequestException(Reason.NOT_FOUND, missing(key));
+                throw new RequestException(RefusalReason.NOT_FOUND, missing(key));
             }
-            Answer.contentType(ctx, Answer.PLAIN_TEXT);
+            PlainResponse.contentType(ctx, PlainResponse.PLAIN_TEXT);
             ctx.header("X-Content-Type-Options", "nosniff");
-            GroupText.write(group.get(), out);
+            GroupTextWriter.write(group.get(), out);
         }));
     }
 
@@ -153,7 +153,7 @@ public final class PageRoutes {
         render(ctx, seen -> cluster(ctx, seen, seen.data().members()));
     }
 
-    private void cluster(Context ctx, PageViews.Seen seen, ClusterView view) throws IOException {
+    private void cluster(Context ctx, PageDataLoader.Seen seen, ClusterView view) throws IOException {
         NodeReport own = cluster.report().get();
         List<Alarm> alarms = Stream.concat(
                         own.alarms().stream(),
@@ -161,8 +161,8 @@ public final class PageRoutes {
                                 .filter(report -> !report.self().equals(own.self()))
                                 .flatMap(report -> report.alarms().stream()))
                 .toList();
-        Frame frame =
-                views.frame(ctx, Frame.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
+        PageLayout frame =
+                views.frame(ctx, PageLayout.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
         ClusterPage page = ClusterPage.of(cluster.id().get(), own, view, seen.isCurrent());
         PageAnswer.send(ctx, 200, Pages.cluster(frame, page));
     }
@@ -178,14 +178,14 @@ public final class PageRoutes {
                     cluster.report().get(),
                     cluster.statistics().get(),
                     web.telemetryPath());
-            PageAnswer.send(ctx, 200, Pages.status(views.frame(ctx, Frame.Tab.STATUS, seen), page));
+            PageAnswer.send(ctx, 200, Pages.status(views.frame(ctx, PageLayout.Tab.STATUS, seen), page));
         });
     }
 
     public void manual(Context ctx) {
         String name = ListPages.parameter(ctx, "page", ManualPage.FIRST);
         render(ctx, seen -> {
-            Frame frame = views.frame(ctx, Frame.Tab.DOCS, seen);
+            PageLayout frame = views.frame(ctx, PageLayout.Tab.DOCS, seen);
             Optional<ManualPage> page = ManualPage.of(name);
             if (page.isPresent()) {
                 PageAnswer.send(ctx, 200, Pages.manual(frame, page.get()));

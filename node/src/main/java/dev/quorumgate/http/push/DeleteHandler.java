@@ -1,7 +1,7 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.gateway.delete.DeletionService;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -21,11 +21,11 @@ public final class DeleteHandler {
         GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, names);
         ctx.future(() -> deletions.deleteGroup(Requests.client(ctx), key).thenAccept(deleted -> {
             HintHeader.add(ctx, key, deleted.hint());
-            Answer.empty(ctx, 202);
+            PlainResponse.empty(ctx, 202);
         }));
     }
 
     public void wipe(Context ctx) {
-        ctx.future(() -> deletions.wipe(Requests.client(ctx)).thenAccept(deleted -> Answer.empty(ctx, 202)));
+        ctx.future(() -> deletions.wipe(Requests.client(ctx)).thenAccept(deleted -> PlainResponse.empty(ctx, 202)));
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.common.text.Utf8Length;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.metrics.format.GoQuote;
@@ -90,12 +90,12 @@ public final class GroupingKeyPath {
         Map<String, String> labels = new TreeMap<>();
         addPairs(labels);
         if (job.isEmpty()) {
-            throw new RequestException(Reason.MALFORMED, "job name is required\nthe value of job must not be empty");
+            throw new RequestException(RefusalReason.MALFORMED, "job name is required\nthe value of job must not be empty");
         }
         labels.put(GroupingKey.JOB, job); // another label of that name is ignored
         if (labels.size() > GroupingKey.LABELS_MAX) {
             throw new RequestException(
-                    Reason.MALFORMED,
+                    RefusalReason.MALFORMED,
                     "too many grouping labels: " + labels.size() + ", the limit is " + GroupingKey.LABELS_MAX
                             + "\nput labels whose value differs between series on the metrics instead");
         }
@@ -116,7 +116,7 @@ public final class GroupingKeyPath {
         boolean hasHole = pairs.indexOf("") >= 0 && pairs.indexOf("") < pairs.size() - 1;
         if (pairs.size() % 2 != 0) {
             throw new RequestException(
-                    Reason.MALFORMED,
+                    RefusalReason.MALFORMED,
                     "odd number of components in label string " + quotedPairs()
                             + (hasHole ? EMPTY_VALUE_ADVICE : PAIRS_ADVICE));
         }
@@ -128,7 +128,7 @@ public final class GroupingKeyPath {
             Optional<String> name = labelName(written);
             if (name.isEmpty()) {
                 throw new RequestException(
-                        Reason.MALFORMED,
+                        RefusalReason.MALFORMED,
                         "improper label name " + quote(written) + (hasHole ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
             }
             labels.put(
@@ -136,7 +136,7 @@ public final class GroupingKeyPath {
                     base64 ? fromBase64(value, valid -> "for label " + asText(written) + "=" + quote(value)) : value);
         }
         if (hasHole) {
-            throw new RequestException(Reason.MALFORMED, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
+            throw new RequestException(RefusalReason.MALFORMED, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
         }
     }
 
@@ -170,7 +170,7 @@ public final class GroupingKeyPath {
         String digits = component.substring(0, valid).replace("\r", "").replace("\n", "");
         if (valid < end || digits.length() % 4 == 1) {
             throw new RequestException(
-                    Reason.MALFORMED,
+                    RefusalReason.MALFORMED,
                     "invalid base64 encoding " + where.apply(decode(digits.substring(0, digits.length() / 4 * 4)))
                             + ": illegal base64 data at input byte " + Math.min(valid, end - 1) + BASE64_ADVICE);
         }
@@ -191,7 +191,7 @@ public final class GroupingKeyPath {
         Optional<String> text = text(bytes);
         if (text.isEmpty()) {
             throw new RequestException(
-                    Reason.MALFORMED,
+                    RefusalReason.MALFORMED,
                     "invalid UTF-8 in value of label \"" + name + "\": " + quote(bytes)
                             + "\nlabel values are UTF-8, percent-encoded or in base64");
         }

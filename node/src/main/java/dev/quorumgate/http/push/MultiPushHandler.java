@@ -4,7 +4,7 @@ import dev.quorumgate.gateway.push.DryRun;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.json.PushReport;
 import dev.quorumgate.http.json.PushRequest;
@@ -67,7 +67,7 @@ public final class MultiPushHandler implements Handler {
 
     private static RequestException notJson() {
         return new RequestException(
-                Reason.UNSUPPORTED_TYPE, "expected Content-Type: application/json; see /api/v2/openapi.json");
+                RefusalReason.UNSUPPORTED_TYPE, "expected Content-Type: application/json; see /api/v2/openapi.json");
     }
 
     private static boolean isJson(Context ctx) {

@@ -5,11 +5,11 @@ import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.command.Hint;
-import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.PingHistory;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.Header;
@@ -30,7 +30,7 @@ public final class PingHandler implements Handler {
     @Override
     public void handle(Context ctx) {
         ctx.header(Header.CACHE_CONTROL, "no-store");
-        ctx.header("Ping-Body-Limit", Integer.toString(Pings.OUTPUT_LENGTH_MAX));
+        ctx.header("Ping-Body-Limit", Integer.toString(PingHistory.OUTPUT_LENGTH_MAX));
         Client client = Requests.client(ctx);
         PingParser.Parsed parsed;
         try {
@@ -51,7 +51,7 @@ public final class PingHandler implements Handler {
             HintHeader.add(ctx, ping.key(), hint);
             String warnings = parsed.warning().map(PingHandler::line).orElse("")
                     + (hint.orElse(null) instanceof Hint.Treatment warning ? line(warning.sentence()) : "");
-            Answer.text(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
+            PlainResponse.text(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
         }));
     }
 

@@ -3,7 +3,7 @@ package dev.quorumgate.http.push;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.push.Ping;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.http.server.RequestPath;
@@ -69,7 +69,7 @@ final class PingParser {
         List<String> parts =
                 List.of(path.decoded().replaceFirst("/$", "").substring(1).split("/", -1));
         if (parts.size() < 3) {
-            throw new RequestException(Reason.MALFORMED, "job name is required\na path is /ping/job/JOB");
+            throw new RequestException(RefusalReason.MALFORMED, "job name is required\na path is /ping/job/JOB");
         }
         GroupingKey job = key(parts.subList(0, 3), names);
         try {
@@ -203,6 +203,6 @@ final class PingParser {
     }
 
     private static RequestException malformed(String reason) {
-        return new RequestException(Reason.MALFORMED, reason + "\n" + FORM);
+        return new RequestException(RefusalReason.MALFORMED, reason + "\n" + FORM);
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.http.server.Query;
+import dev.quorumgate.http.server.QueryString;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -25,7 +25,7 @@ final class PingQuery {
 
     /** @param query not yet decoded, so that {@code %3F} stays text */
     static Map<String, List<String>> parse(String query) {
-        return Query.parameters(
+        return QueryString.parameters(
                 Stream.of(KNOWN_QUERY.matcher(query).replaceFirst("&").split("&", -1))
                         .map(parameter -> SETTING.matcher(parameter).lookingAt()
                                 ? ANY_QUERY.matcher(parameter).replaceFirst("&")

@@ -4,10 +4,10 @@ import dev.quorumgate.gateway.push.Push;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.OtlpAnswer;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
@@ -72,7 +72,7 @@ public final class PushHandler {
                 service.settings().names());
         if (key.labels().contains(OF_OTLP) && OtlpAnswer.encodingOf(ctx).isPresent()) {
             throw new RequestException(
-                    Reason.MALFORMED,
+                    RefusalReason.MALFORMED,
                     "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job");
         }
         return key;
@@ -85,11 +85,11 @@ public final class PushHandler {
         } else if (result instanceof PushResult.Refused refused) {
             // Without the check, the Pushgateway answers an inconsistent push with 202.
             // It knows no other refusals, and they must not go unnoticed.
-            if (isChecked || refused.reason() != Reason.INCONSISTENT) {
+            if (isChecked || refused.reason() != RefusalReason.INCONSISTENT) {
                 throw refused.refusal();
             }
         }
-        Answer.empty(ctx, isChecked ? 200 : 202);
+        PlainResponse.empty(ctx, isChecked ? 200 : 202);
     }
 
     /** Records the size and the duration of a push, whatever has happened to it, as the Pushgateway does. */

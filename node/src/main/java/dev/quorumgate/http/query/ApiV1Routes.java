@@ -3,7 +3,7 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.MetricsV1;
 import dev.quorumgate.http.json.StatusV1;
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.LinearizableReads;
 import io.javalin.http.Context;
@@ -33,7 +33,7 @@ public final class ApiV1Routes {
 
     public void options(Context ctx) {
         allowAllOrigins(ctx);
-        Answer.empty(ctx, 200);
+        PlainResponse.empty(ctx, 200);
     }
 
     private static void allowAllOrigins(Context ctx) {

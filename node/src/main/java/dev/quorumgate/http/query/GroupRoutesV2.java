@@ -4,8 +4,8 @@ import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.GroupDeletion;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.Parameters;
-import dev.quorumgate.gateway.query.Search;
-import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.query.SearchQuery;
+import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.json.GroupsV2;
@@ -19,12 +19,12 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import java.util.List;
 import java.util.Optional;
@@ -52,10 +52,10 @@ public final class GroupRoutesV2 {
         ctx.future(() -> reads.answer(ctx, (groups, out) -> JsonAnswer.stream(ctx, list(groups, query), out)));
     }
 
-    private JsonDocument list(Groups groups, GroupQuery query) {
+    private JsonDocument list(StateView groups, GroupQuery query) {
         try {
             return GroupsV2.list(groups, query, names);
-        } catch (TooMuchToMatchException e) {
+        } catch (SelectorTooExpensiveException e) {
             throw RequestException.invalid(SelectorParser.PARAMETER, String.valueOf(e.getMessage()));
         }
     }
@@ -64,7 +64,7 @@ public final class GroupRoutesV2 {
         boolean values = QueryParameters.of(ctx, "metrics").isOn("metrics");
         GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, names);
         ctx.future(() -> reads.answer(ctx, (groups, out) -> {
-            Access.refuse(Requests.permissions(ctx, groups).denial(Right.SCRAPE, key));
+            AccessControl.refuse(Requests.permissions(ctx, groups).denial(Permission.SCRAPE, key));
             Optional<Group> group = key.readings().stream()
                     .flatMap(reading -> GroupsV2.find(groups, reading).stream())
                     .findFirst();
@@ -85,7 +85,7 @@ public final class GroupRoutesV2 {
         Parameters parameters = QueryParameters.of(
                 ctx,
                 SelectorParser.PARAMETER,
-                Search.PARAMETER,
+                SearchQuery.PARAMETER,
                 DRY_RUN,
                 GroupDeletion.EXPECTED_COUNT,
                 GroupDeletion.ALL);
@@ -107,11 +107,11 @@ public final class GroupRoutesV2 {
         }
     }
 
-    private static Search search(Parameters parameters) throws InvalidParameterException {
-        Search matchers = new Search(SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)), List.of());
-        Search search = Search.of(parameters);
+    private static SearchQuery search(Parameters parameters) throws InvalidParameterException {
+        SearchQuery matchers = new SearchQuery(SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)), List.of());
+        SearchQuery search = SearchQuery.of(parameters);
         if (!matchers.isEmpty() && !search.isEmpty()) {
-            throw new InvalidParameterException(Search.PARAMETER, "use match or search, not both");
+            throw new InvalidParameterException(SearchQuery.PARAMETER, "use match or search, not both");
         }
         return search.isEmpty() ? matchers : search;
     }

@@ -1,15 +1,15 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.GroupDeletion;
 import dev.quorumgate.gateway.delete.Retirement;
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.Parameters;
-import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.http.json.JobsV2;
 import dev.quorumgate.http.server.JsonAnswer;
@@ -17,7 +17,7 @@ import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.http.Context;
 import java.time.Instant;
@@ -29,13 +29,13 @@ public final class JobRoutesV2 {
     private final LinearizableReads reads;
     private final Supplier<CompletableFuture<ClusterView>> survey;
     private final DeletionService deletions;
-    private final GroupsReader reader;
+    private final StateReader reader;
 
     public JobRoutesV2(
             LinearizableReads reads,
             Supplier<CompletableFuture<ClusterView>> survey,
             DeletionService deletions,
-            GroupsReader reader) {
+            StateReader reader) {
         this.reads = reads;
         this.survey = survey;
         this.deletions = deletions;
@@ -46,7 +46,7 @@ public final class JobRoutesV2 {
         JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameters()));
         ctx.future(() -> survey.get()
                 .thenCompose(members -> reads.answer(ctx, (groups, out) -> {
-                    JobJudge judge = new JobJudge(groups, Requests.permissions(ctx, groups), Instant.now());
+                    JobEvaluator judge = new JobEvaluator(groups, Requests.permissions(ctx, groups), Instant.now());
                     JobList jobs = query.jobs(judge);
                     JsonAnswer.stream(ctx, JobsV2.jobs(groups, members, query, judge, jobs), out);
                 })));
@@ -75,10 +75,10 @@ public final class JobRoutesV2 {
     public void refusedPushes(Context ctx) throws InvalidParameterException {
         String job = QueryParameters.of(ctx, "job").one("job").orElse("");
         Permissions client = reads.permissions(ctx);
-        Access.refuse(client.denialForAny(Right.SCRAPE));
+        AccessControl.refuse(client.denialForAny(Permission.SCRAPE));
         ctx.future(() -> survey.get()
                 .thenAcceptAsync(
-                        members -> JsonAnswer.send(ctx, JobsV2.refusedPushes(Access.permitted(client, members), job)),
+                        members -> JsonAnswer.send(ctx, JobsV2.refusedPushes(AccessControl.permitted(client, members), job)),
                         Requests.pool(ctx)));
     }
 }

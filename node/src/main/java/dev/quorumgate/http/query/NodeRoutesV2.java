@@ -1,7 +1,7 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.cluster.log.GroupsReader;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.Readiness;
@@ -18,18 +18,18 @@ import java.util.function.Supplier;
 public final class NodeRoutesV2 {
     private final String nodeName;
     private final NodeInfo info;
-    private final Configuration initialMembers;
+    private final ClusterConfiguration initialMembers;
     private final Supplier<Optional<RaftStatus>> status;
     private final Readiness readiness;
-    private final GroupsReader reader;
+    private final StateReader reader;
 
     public NodeRoutesV2(
             String nodeName,
             NodeInfo info,
-            Configuration initialMembers,
+            ClusterConfiguration initialMembers,
             Supplier<Optional<RaftStatus>> status,
             Readiness readiness,
-            GroupsReader reader) {
+            StateReader reader) {
         this.nodeName = nodeName;
         this.info = info;
         this.initialMembers = initialMembers;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -35,6 +35,6 @@ public final class OpenApi implements Handler {
     @Override
     public void handle(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
-        Answer.bytes(ctx, 200, JsonAnswer.JSON, description);
+        PlainResponse.bytes(ctx, 200, JsonAnswer.JSON, description);
     }
 }

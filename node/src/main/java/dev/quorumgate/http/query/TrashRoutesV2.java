@@ -2,7 +2,7 @@ package dev.quorumgate.http.query;
 
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.query.Parameters;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.http.json.TrashV2;
 import dev.quorumgate.http.server.JsonAnswer;
@@ -27,7 +27,7 @@ public final class TrashRoutesV2 {
 
     public void list(Context ctx) throws InvalidParameterException {
         TrashQuery query =
-                TrashQuery.of(QueryParameters.of(ctx, Search.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE));
+                TrashQuery.of(QueryParameters.of(ctx, SearchQuery.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE));
         ctx.future(() -> reads.answer(
                 ctx,
                 (groups, out) ->
@@ -35,7 +35,7 @@ public final class TrashRoutesV2 {
     }
 
     public void restore(Context ctx) throws InvalidParameterException {
-        Parameters parameters = QueryParameters.of(ctx, Search.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE, ALL);
+        Parameters parameters = QueryParameters.of(ctx, SearchQuery.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE, ALL);
         TrashQuery query = TrashQuery.of(parameters);
         if (!parameters.isOn(ALL) && query.selectsAll()) {
             throw new InvalidParameterException(

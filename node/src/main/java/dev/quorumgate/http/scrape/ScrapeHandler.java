@@ -1,27 +1,27 @@
 package dev.quorumgate.http.scrape;
 
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.jobs.JobJudge;
-import dev.quorumgate.gateway.request.Access;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.request.AccessControl;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.scrape.Compression;
 import dev.quorumgate.gateway.scrape.Scrape;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
-import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Query;
-import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.http.server.PlainResponse;
+import dev.quorumgate.http.server.QueryString;
+import dev.quorumgate.http.server.ReadMemoryBudget;
 import dev.quorumgate.http.server.Requests;
-import dev.quorumgate.http.server.SendingSlots;
+import dev.quorumgate.http.server.ResponseLimiter;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.write.ExpositionFormat;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import jakarta.servlet.http.HttpServletResponse;
@@ -57,14 +57,14 @@ public final class ScrapeHandler implements Handler {
     /** Scrapes of the node's own metrics have slots of their own, so that an operator always gets them. */
     private static final int NODE_SCRAPES_MAX = 20;
 
-    private final GroupsReader reader;
+    private final StateReader reader;
     private final NodeMetrics metrics;
     private final String nodeName;
     private final NodeConfig.Web web;
     private final Duration maxStaleness;
-    private final SendingSlots slots;
-    private final ReadMemory memory;
-    private final SendingSlots nodeSlots = new SendingSlots(NODE_SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes");
+    private final ResponseLimiter slots;
+    private final ReadMemoryBudget memory;
+    private final ResponseLimiter nodeSlots = new ResponseLimiter(NODE_SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
 
     /**
      * A handler.
@@ -73,13 +73,13 @@ public final class ScrapeHandler implements Handler {
      * @param slots for responses with pushed metrics
      */
     public ScrapeHandler(
-            GroupsReader reader,
+            StateReader reader,
             NodeMetrics metrics,
             String nodeName,
             NodeConfig.Web web,
             Duration maxStaleness,
-            SendingSlots slots,
-            ReadMemory memory) {
+            ResponseLimiter slots,
+            ReadMemoryBudget memory) {
         this.memory = memory;
         this.slots = slots;
         this.reader = reader;
@@ -100,24 +100,24 @@ public final class ScrapeHandler implements Handler {
         if (sections.equals(Set.of(NODE))) {
             // Nothing replicated is in it, and an operator needs it most when there is no majority.
             return CompletableFuture.runAsync(
-                    () -> Answer.unchecked(() -> write(ctx, sections, reader.latest(), false)), Requests.pool(ctx));
+                    () -> PlainResponse.unchecked(() -> write(ctx, sections, reader.latest(), false)), Requests.pool(ctx));
         }
         return view().handleAsync(
                         (groups, failure) -> {
-                            Answer.unchecked(() -> answer(ctx, sections, begun, groups, failure));
+                            PlainResponse.unchecked(() -> answer(ctx, sections, begun, groups, failure));
                             return null;
                         },
                         Requests.pool(ctx));
     }
 
-    private CompletableFuture<Groups> view() {
-        CompletableFuture<Groups> view = reader.linearizable();
+    private CompletableFuture<StateView> view() {
+        CompletableFuture<StateView> view = reader.linearizable();
         // A stale response is useful only if it is quick.
         return maxStaleness.isZero() ? view : view.orTimeout(STALE_AFTER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void answer(
-            Context ctx, Set<String> sections, long begun, @Nullable Groups groups, @Nullable Throwable failure)
+            Context ctx, Set<String> sections, long begun, @Nullable StateView groups, @Nullable Throwable failure)
             throws IOException {
         metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
         if (groups != null) {
@@ -125,39 +125,39 @@ public final class ScrapeHandler implements Handler {
             write(ctx, sections, groups, false);
             return;
         }
-        Groups latest = reader.latest();
+        StateView latest = reader.latest();
         if (latest.isLoaded() && mayServeStale()) {
             metrics.countScrape(NodeMetrics.ScrapeResult.STALE);
             write(ctx, sections, latest, true);
         } else {
             metrics.countScrape(NodeMetrics.ScrapeResult.REFUSED);
-            Answer.error(ctx, 503, reason(failure));
+            PlainResponse.error(ctx, 503, reason(failure));
         }
     }
 
     /** The metrics of the node name jobs and count all groups, so they need the right to scrape everything. Others get those of their jobs. */
-    private void write(Context ctx, Set<String> sections, Groups groups, boolean stale) throws IOException {
+    private void write(Context ctx, Set<String> sections, StateView groups, boolean stale) throws IOException {
         Permissions client = Requests.permissions(ctx, groups);
         boolean isOfNode = sections.equals(Set.of(NODE));
-        Access.refuse(isOfNode ? client.denialForAll(Right.SCRAPE) : client.denialForAny(Right.SCRAPE));
-        try (SendingSlots.Slot slot = (isOfNode ? nodeSlots : slots).take(ctx)) {
+        AccessControl.refuse(isOfNode ? client.denialForAll(Permission.SCRAPE) : client.denialForAny(Permission.SCRAPE));
+        try (ResponseLimiter.Slot slot = (isOfNode ? nodeSlots : slots).take(ctx)) {
             memory.hold(
                     groups,
                     slot::abort,
                     () -> send(
                             ctx,
-                            client.mayAll(Right.SCRAPE)
+                            client.mayAll(Permission.SCRAPE)
                                     ? sections
                                     : sections.stream()
                                             .map(each -> each.equals(NODE) ? JOBS : each)
                                             .collect(Collectors.toSet()),
-                            groups.permitted(client, Right.SCRAPE),
+                            groups.permitted(client, Permission.SCRAPE),
                             stale,
                             new BufferedOutputStream(slot.out(), BUFFER_BYTES)));
         }
     }
 
-    private void send(Context ctx, Set<String> sections, Groups groups, boolean stale, OutputStream out)
+    private void send(Context ctx, Set<String> sections, StateView groups, boolean stale, OutputStream out)
             throws IOException {
         long begun = System.nanoTime();
         ExpositionFormat wanted = ExpositionFormat.negotiate(Requests.header(ctx, "Accept"));
@@ -167,7 +167,7 @@ public final class ScrapeHandler implements Handler {
             own.addAll(metrics.collect());
             own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
         } else if (sections.contains(JOBS)) {
-            own.addAll(NodeMetrics.ofJobs(new JobJudge(groups, Requests.permissions(ctx, groups), Instant.now())));
+            own.addAll(NodeMetrics.ofJobs(new JobEvaluator(groups, Requests.permissions(ctx, groups), Instant.now())));
             own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {
@@ -175,7 +175,7 @@ public final class ScrapeHandler implements Handler {
         }
         Scrape scrape = sections.contains(PUSHED)
                 ? new Scrape(groups, own, wanted, memory.cache())
-                : new Scrape(Groups.EMPTY, own, wanted, new ScrapeCache(0));
+                : new Scrape(StateView.EMPTY, own, wanted, new ScrapeCache(0));
         HttpServletResponse response = ctx.res();
         response.setStatus(200);
         response.setContentType(scrape.format().contentType());
@@ -224,14 +224,14 @@ public final class ScrapeHandler implements Handler {
     }
 
     private static Set<String> sections(@Nullable String query) {
-        List<String> wanted = query == null ? List.of() : Query.values(query, COLLECT);
+        List<String> wanted = query == null ? List.of() : QueryString.values(query, COLLECT);
         if (wanted.isEmpty()) {
             return Set.of(PUSHED, NODE);
         }
         for (String half : wanted) {
             if (!half.equals(PUSHED) && !half.equals(NODE) && !half.equals(JOBS)) {
                 throw new RequestException(
-                        Reason.MALFORMED,
+                        RefusalReason.MALFORMED,
                         "unknown " + COLLECT + " value \"" + half + "\"; expected \"pushed\", \"node\" or \"jobs\"");
             }
         }

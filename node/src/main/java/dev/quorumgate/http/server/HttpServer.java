@@ -3,9 +3,9 @@ package dev.quorumgate.http.server;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.jetty.KeepAliveLimit;
-import dev.quorumgate.http.server.jetty.LongHeaders;
-import dev.quorumgate.http.server.jetty.PassedSocket;
-import dev.quorumgate.http.server.jetty.StoppingConnector;
+import dev.quorumgate.http.server.jetty.HeaderLimitingConnectionFactory;
+import dev.quorumgate.http.server.jetty.SocketActivationConnector;
+import dev.quorumgate.http.server.jetty.GracefulConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
@@ -106,7 +106,7 @@ public final class HttpServer implements Closeable {
             Consumer<JavalinConfig> api, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits)
             throws IOException {
         Optional<ServerSocketChannel> passed =
-                web.systemdSocket() ? Optional.of(PassedSocket.take(System.getenv())) : Optional.empty();
+                web.systemdSocket() ? Optional.of(SocketActivationConnector.take(System.getenv())) : Optional.empty();
         HttpServer server;
         try {
             server = new HttpServer(api, web, webConfig, limits, passed);
@@ -149,7 +149,7 @@ public final class HttpServer implements Closeable {
     }
 
     /**
-     * Accepts no new connections, waits until the requests under way are answered, and stops. After {@link StoppingConnector#STOP_TIMEOUT} it aborts those
+     * Accepts no new connections, waits until the requests under way are answered, and stops. After {@link GracefulConnector#STOP_TIMEOUT} it aborts those
      * that are left.
      */
     @Override
@@ -163,12 +163,12 @@ public final class HttpServer implements Closeable {
             }
             logger.warn(
                     "HTTP server stopped; requests that took longer than {} s were aborted",
-                    StoppingConnector.STOP_TIMEOUT.toSeconds());
+                    GracefulConnector.STOP_TIMEOUT.toSeconds());
         }
     }
 
     private ServerConnector connector(Server server, HttpConfiguration http, ListenAddress address) {
-        ServerConnector connector = added(new StoppingConnector(server, -1, this::hasRoom, connectionFactories(http)));
+        ServerConnector connector = added(new GracefulConnector(server, -1, this::hasRoom, connectionFactories(http)));
         if (!address.host().isEmpty()) {
             connector.setHost(address.host());
         }
@@ -184,7 +184,7 @@ public final class HttpServer implements Closeable {
 
     private ServerConnector connector(Server server, HttpConfiguration http, ServerSocketChannel passed) {
         try {
-            return added(new PassedSocket(server, passed, this::hasRoom, connectionFactories(http)));
+            return added(new SocketActivationConnector(server, passed, this::hasRoom, connectionFactories(http)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -250,7 +250,7 @@ public final class HttpServer implements Closeable {
     }
 
     private ConnectionFactory[] connectionFactories(HttpConfiguration http) {
-        HttpConnectionFactory http1 = new LongHeaders(new HttpConfiguration(http), limits.headers());
+        HttpConnectionFactory http1 = new HeaderLimitingConnectionFactory(new HttpConfiguration(http), limits.headers());
         return tls.map(each -> each.connectionFactories(http1)).orElseGet(() -> new ConnectionFactory[] {http1});
     }
 
@@ -281,13 +281,13 @@ public final class HttpServer implements Closeable {
 
     private void configure(Server server, String routePrefix) {
         server.setRequestLog(new AccessLog());
-        server.setStopTimeout(StoppingConnector.STOP_TIMEOUT.toMillis());
-        server.insertHandler(new Normalizer(routePrefix));
+        server.setStopTimeout(GracefulConnector.STOP_TIMEOUT.toMillis());
+        server.insertHandler(new RequestNormalizer(routePrefix));
         server.insertHandler(new KeepAliveLimit(this::hasRoom));
         server.insertHandler(new GracefulHandler());
         server.addBean(new NetworkConnectionLimit(limits.connections().max(), server));
         server.setErrorHandler((request, response, callback) -> {
-            PlainErrors.write(request, response, callback);
+            PlainTextErrorHandler.write(request, response, callback);
             return true;
         });
     }

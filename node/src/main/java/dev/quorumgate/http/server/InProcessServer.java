@@ -1,8 +1,8 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.common.concurrent.PacedExecutor;
+import dev.quorumgate.common.concurrent.CoalescingExecutor;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.server.jetty.LongHeaders;
+import dev.quorumgate.http.server.jetty.HeaderLimitingConnectionFactory;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
@@ -24,11 +24,11 @@ public final class InProcessServer implements AutoCloseable {
         Consumer<JavalinConfig> withConnector =
                 api.andThen(config -> config.jetty.addConnector((server, http) -> new LocalConnector(
                         server,
-                        PacedExecutor.of(server.getThreadPool()),
+                        CoalescingExecutor.of(server.getThreadPool()),
                         null,
                         null,
                         1,
-                        new LongHeaders(http, limits.headers()))));
+                        new HeaderLimitingConnectionFactory(http, limits.headers()))));
         javalin = new HttpServer(withConnector, web, webConfig, limits, Optional.empty())
                 .javalin()
                 .start();

@@ -23,8 +23,8 @@ public final class JsonAnswer {
     /** As above, with another status and type. */
     public static void send(Context ctx, int status, String contentType, JsonDocument document) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Answer.unchecked(() -> document.writeTo(out));
-        Answer.bytes(ctx, status, contentType, out.toByteArray());
+        PlainResponse.unchecked(() -> document.writeTo(out));
+        PlainResponse.bytes(ctx, status, contentType, out.toByteArray());
     }
 
     /** Sends a document of any size while it is created, which may block. The response to HEAD has no body. */

@@ -33,7 +33,7 @@ public final class OtlpAnswer {
 
     public static void send(Context ctx, int status, Message answer) {
         OtlpEncoding encoding = encodingOf(ctx).orElseThrow();
-        Answer.bytes(ctx, status, encoding.contentType(), encoding.write(answer));
+        PlainResponse.bytes(ctx, status, encoding.contentType(), encoding.write(answer));
     }
 
     /** A longer pause than a second would be beyond the deadline of some SDKs. */

@@ -38,7 +38,7 @@ final class PathHint {
         if (job >= 0 && job + 1 < components.size() && Requests.rawPath(ctx).length() <= SHOWN_MAX) {
             String group = group(components, job, prefix);
             return method.equals("GET")
-                    ? "\nthe group is shown at GET " + prefix + Refusals.API_V2 + "/groups/" + group
+                    ? "\nthe group is shown at GET " + prefix + ErrorResponses.API_V2 + "/groups/" + group
                     : "\ndid you mean " + prefix + "/" + METRICS + "/" + group + "?";
         }
         if (components.contains("ping")) {

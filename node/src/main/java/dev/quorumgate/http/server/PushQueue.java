@@ -1,9 +1,9 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.server.Ticket.State;
+import dev.quorumgate.http.server.QueueTicket.State;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Admission control for requests that write. Each holds a {@link Ticket}, and waits in the order of arrival for its turn: the permission to use
+ * Admission control for requests that write. Each holds a {@link QueueTicket}, and waits in the order of arrival for its turn: the permission to use
  * the memory that parsing and storing take. A waiting request has no thread, and only its headers have been parsed, so a burst costs latency but
  * little heap. Other requests, such as health checks and scrapes, do not wait here.
  *
@@ -40,10 +40,10 @@ public final class PushQueue {
 
     private final long bytesMax;
     private final int waitingMax;
-    private final Queue<Ticket> ready = new PriorityQueue<>(Comparator.comparingLong(Ticket::arrival));
+    private final Queue<QueueTicket> ready = new PriorityQueue<>(Comparator.comparingLong(QueueTicket::arrival));
 
     /** What waiting requests still expect from their clients, with the oldest first. */
-    private final Map<Ticket, CompletableFuture<?>> silent = new LinkedHashMap<>();
+    private final Map<QueueTicket, CompletableFuture<?>> silent = new LinkedHashMap<>();
 
     private long arrivals;
     private int waiting;
@@ -64,8 +64,8 @@ public final class PushQueue {
     }
 
     /** Creates the ticket of a request. The ticket closes {@code body}, and runs the request on {@code executor}. */
-    public Ticket newTicket(BodyMemory.Reservation body, Executor executor) {
-        return new Ticket(this, body, executor);
+    public QueueTicket newTicket(BodyMemoryBudget.Reservation body, Executor executor) {
+        return new QueueTicket(this, body, executor);
     }
 
     /** Returns the estimated memory of a request during its turn. */
@@ -75,7 +75,7 @@ public final class PushQueue {
     }
 
     /** Changes the state and the estimated memory of a ticket. Nothing else counts tickets, so the counters always agree with their states. */
-    synchronized void move(Ticket ticket, State state, long bytes) {
+    synchronized void move(QueueTicket ticket, State state, long bytes) {
         if (ticket.state().isWaiting()) {
             waiting--;
         } else if (ticket.state() == State.RUNNING) {
@@ -117,7 +117,7 @@ public final class PushQueue {
         return fits;
     }
 
-    void markSilentUntil(Ticket ticket, CompletableFuture<?> heard) {
+    void markSilentUntil(QueueTicket ticket, CompletableFuture<?> heard) {
         synchronized (this) {
             silent.put(ticket, heard);
         }
@@ -147,13 +147,13 @@ public final class PushQueue {
 
     static RequestException full(int others) {
         return new RequestException(
-                Reason.UNAVAILABLE,
+                RefusalReason.UNAVAILABLE,
                 others + " other pushes are waiting on this node; nothing was stored, try again soon");
     }
 
     /** Gives the oldest queued ticket its turn, if it fits. The caller must not hold the lock. */
     void startNext() {
-        Ticket next;
+        QueueTicket next;
         synchronized (this) {
             next = ready.peek();
             if (next == null
@@ -169,7 +169,7 @@ public final class PushQueue {
         next.executor().execute(() -> start(next));
     }
 
-    private void start(Ticket ticket) {
+    private void start(QueueTicket ticket) {
         Runnable action;
         synchronized (this) {
             isStarting = false;

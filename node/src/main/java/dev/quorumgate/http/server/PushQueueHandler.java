@@ -15,7 +15,7 @@ import org.eclipse.jetty.util.Callback;
 
 /** Passes a request that writes to Javalin when the {@link PushQueue} says so, and any other at once. It gets a {@link NormalizedRequest}. */
 public final class PushQueueHandler extends Handler.Wrapper {
-    private static final String TICKET = Ticket.class.getName();
+    private static final String TICKET = QueueTicket.class.getName();
 
     private final PushQueue queue;
     private final RequestBodies bodies;
@@ -33,7 +33,7 @@ public final class PushQueueHandler extends Handler.Wrapper {
         if (!writes(request)) {
             return super.handle(request, response, callback);
         }
-        Ticket ticket = queue.newTicket(
+        QueueTicket ticket = queue.newTicket(
                 bodies.memory().newReservation(),
                 request.getConnectionMetaData().getConnector().getExecutor());
         ticket.announce(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
@@ -48,7 +48,7 @@ public final class PushQueueHandler extends Handler.Wrapper {
     }
 
     /** With HTTP/2, the start of a paused body is on the heap, and not in the socket. */
-    private CompletableFuture<Boolean> makeRoom(Request request, Ticket ticket) {
+    private CompletableFuture<Boolean> makeRoom(Request request, QueueTicket ticket) {
         CompletableFuture<Boolean> room = bodies.makeRoom(request, ticket).thenApply(granted -> true);
         if (!room.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
             ticket.buffer(ServerLimits.STREAM_WINDOW_BYTES);
@@ -78,17 +78,17 @@ public final class PushQueueHandler extends Handler.Wrapper {
     /** Refuses a deletion that found the queue full. A push is refused when its body is read, so that it counts as a refused push. */
     public static void refuseDeletionWithoutTurn(Context ctx) {
         if (ctx.method().equals(HandlerType.DELETE)) {
-            ticketOf(Requests.sent(ctx)).ifPresent(Ticket::requireTurn);
+            ticketOf(Requests.sent(ctx)).ifPresent(QueueTicket::requireTurn);
         }
     }
 
     /** Closes the ticket of a request before its response is sent, because the client may be slow to read that. */
     public static void closeTicket(Context ctx) {
-        ticketOf(Requests.sent(ctx)).ifPresent(Ticket::close);
+        ticketOf(Requests.sent(ctx)).ifPresent(QueueTicket::close);
     }
 
     /** Returns the ticket of a request; empty for one that only reads. */
-    static Optional<Ticket> ticketOf(Request request) {
-        return Optional.ofNullable((Ticket) request.getAttribute(TICKET));
+    static Optional<QueueTicket> ticketOf(Request request) {
+        return Optional.ofNullable((QueueTicket) request.getAttribute(TICKET));
     }
 }

@@ -23,6 +23,6 @@ public final class QueryParameters {
     /** All parameters, unchecked. */
     public static Map<String, List<String>> all(Context ctx) {
         String query = ctx.queryString();
-        return Query.parameters(query == null ? "" : query);
+        return QueryString.parameters(query == null ? "" : query);
     }
 }

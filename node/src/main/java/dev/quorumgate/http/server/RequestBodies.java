@@ -3,7 +3,7 @@ package dev.quorumgate.http.server;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.BodyLimit;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import io.javalin.http.Context;
@@ -24,7 +24,7 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads request bodies as they arrive. No thread waits for them, and all of them share the {@link BodyMemory}.
+ * Reads request bodies as they arrive. No thread waits for them, and all of them share the {@link BodyMemoryBudget}.
  *
  * <p>Jetty's own handlers for this (EagerContentHandler, SizeLimitHandler, MinimumDataRateHandler) limit each request by itself. But a node
  * runs out of memory by the sum of them, when thousands of clients each send most of a body and then stop. They also read the body of a client
@@ -61,7 +61,7 @@ public final class RequestBodies {
     }
 
     private final BodyLimit limit;
-    private final BodyMemory memory;
+    private final BodyMemoryBudget memory;
     private final Pace pace;
 
     /**
@@ -69,7 +69,7 @@ public final class RequestBodies {
      */
     public RequestBodies(BodyLimit limit, long memoryBytes, Pace pace) {
         this.limit = limit;
-        this.memory = new BodyMemory(memoryBytes, pace);
+        this.memory = new BodyMemoryBudget(memoryBytes, pace);
         this.pace = pace;
     }
 
@@ -86,12 +86,12 @@ public final class RequestBodies {
         return limit;
     }
 
-    public BodyMemory memory() {
+    public BodyMemoryBudget memory() {
         return memory;
     }
 
     /** Waits for the first memory of a body. That happens before its turn, because a request takes far less memory outside of Javalin. */
-    CompletableFuture<Void> makeRoom(Request request, Ticket ticket) {
+    CompletableFuture<Void> makeRoom(Request request, QueueTicket ticket) {
         long announced = announced(request);
         return isBrief(announced) || announced > limit.bytes()
                 ? NOW
@@ -103,11 +103,11 @@ public final class RequestBodies {
         boolean isStream = request.getLength() < 0
                 && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2
                 && (request.getMethod().equals("PUT") || request.getMethod().equals("POST"));
-        return isChunked || isStream ? BodyMemory.UNKNOWN : Math.max(0, request.getLength());
+        return isChunked || isStream ? BodyMemoryBudget.UNKNOWN : Math.max(0, request.getLength());
     }
 
     private static boolean isBrief(long announced) {
-        return announced != BodyMemory.UNKNOWN && announced <= BRIEF_MAX;
+        return announced != BodyMemoryBudget.UNKNOWN && announced <= BRIEF_MAX;
     }
 
     private static int firstCapacity(long announced) {
@@ -115,10 +115,10 @@ public final class RequestBodies {
     }
 
     private CompletableFuture<ByteBuilder> read(Request request) {
-        Optional<Ticket> ticket = PushQueueHandler.ticketOf(request);
+        Optional<QueueTicket> ticket = PushQueueHandler.ticketOf(request);
         long announced = announced(request);
         try {
-            ticket.ifPresent(Ticket::requireTurn);
+            ticket.ifPresent(QueueTicket::requireTurn);
         } catch (RequestException full) {
             return CompletableFuture.failedFuture(full);
         }
@@ -156,7 +156,7 @@ public final class RequestBodies {
         Request request = Requests.sent(ctx);
         boolean isHeldBack = request.getHeaders().contains(HttpHeader.EXPECT); // the client waits for 100 Continue
         if (!isHeldBack && request.getAttribute(ARRIVING) == null) {
-            ctx.future(() -> discard(request, () -> Answer.sendNow(ctx)));
+            ctx.future(() -> discard(request, () -> PlainResponse.sendNow(ctx)));
         }
     }
 
@@ -317,16 +317,16 @@ public final class RequestBodies {
 
     private final class Kept extends Arriving {
         private final long announced;
-        private final Optional<Ticket> ticket;
-        private final BodyMemory.Reservation reservation;
+        private final Optional<QueueTicket> ticket;
+        private final BodyMemoryBudget.Reservation reservation;
         private final long pausedBeforeNanos;
         private ByteBuilder bytes;
 
-        Kept(Request request, long announced, Optional<Ticket> ticket) {
+        Kept(Request request, long announced, Optional<QueueTicket> ticket) {
             super(request);
             this.announced = announced;
             this.ticket = ticket;
-            this.reservation = ticket.map(Ticket::body).orElseGet(memory::newReservation);
+            this.reservation = ticket.map(QueueTicket::body).orElseGet(memory::newReservation);
             this.pausedBeforeNanos = reservation.pausedNanos();
             this.bytes = new ByteBuilder(firstCapacity(announced));
         }
@@ -359,7 +359,7 @@ public final class RequestBodies {
 
         @Override
         void beginToWait() {
-            ticket.ifPresent(Ticket::yieldTurn);
+            ticket.ifPresent(QueueTicket::yieldTurn);
         }
 
         @Override
@@ -401,15 +401,15 @@ public final class RequestBodies {
     }
 
     private static RequestException tooSlow() {
-        return new RequestException(Reason.TIMEOUT, "the body arrived too slowly; nothing was stored");
+        return new RequestException(RefusalReason.TIMEOUT, "the body arrived too slowly; nothing was stored");
     }
 
     /** The response to a client that may still be there: a malformed chunk looks just like the end of the connection. */
     private static RequestException incomplete(Throwable failure) {
-        return Failures.isTimeout(failure)
+        return RequestFailureHandler.isTimeout(failure)
                 ? tooSlow()
                 : new RequestException(
-                        Reason.MALFORMED,
+                        RefusalReason.MALFORMED,
                         "unexpected EOF: the body ended before the announced length, or its chunks are malformed;"
                                 + " nothing was stored");
     }

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.text.Utf8Length;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ public record RequestPath(String decoded) {
             // The web server replaces bytes that it cannot decode with this character, so that different paths would
             // name one group.
             throw new RequestException(
-                    Reason.MALFORMED, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
+                    RefusalReason.MALFORMED, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
         }
         if (raw.indexOf('%') < 0 && !raw.contains("/.") && raw.startsWith("/") && Utf8Length.of(raw) == raw.length()) {
             return new RequestPath(raw); // nothing to decode or refuse
@@ -38,7 +38,7 @@ public record RequestPath(String decoded) {
         for (String component : raw.split("/", -1)) {
             if (component.equals(".") || component.equals("..")) {
                 throw new RequestException(
-                        Reason.MALFORMED,
+                        RefusalReason.MALFORMED,
                         "path component \"" + component + "\" is not allowed; write it as %2E in a label value");
             }
         }
@@ -52,7 +52,7 @@ public record RequestPath(String decoded) {
             int high = i + 2 < bytes.length ? Character.digit(bytes[i + 1], 16) : -1;
             int low = i + 2 < bytes.length ? Character.digit(bytes[i + 2], 16) : -1;
             if (high < 0 || low < 0) {
-                throw new RequestException(Reason.MALFORMED, "400 Bad Request: malformed percent escape in the path");
+                throw new RequestException(RefusalReason.MALFORMED, "400 Bad Request: malformed percent escape in the path");
             }
             char c = (char) (high << 4 | low);
             decoded.append(c == '/' ? ENCODED_SLASH : c);

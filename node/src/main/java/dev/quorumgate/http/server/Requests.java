@@ -6,7 +6,7 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.server.jetty.PeekingEndPoint;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
 import java.util.List;
@@ -82,21 +82,21 @@ public final class Requests {
     }
 
     /** The rights of the client under the rules of a view. */
-    public static Permissions permissions(Context ctx, Groups view) {
+    public static Permissions permissions(Context ctx, StateView view) {
         return Permissions.of(view.rules().document(), userNames(ctx));
     }
 
     /** The client of a write. Its request continues on the threads that read requests, which are usually awake already. */
     public static Client client(Context ctx) {
         Request request = sent(ctx);
-        Optional<Ticket> ticket = PushQueueHandler.ticketOf(request);
+        Optional<QueueTicket> ticket = PushQueueHandler.ticketOf(request);
         return new Client(
                 false,
                 userNames(ctx),
                 Actor.of(userNames(ctx), source(ctx)),
                 new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
                 Client.hashOfKey(header(ctx, "Idempotency-Key")),
-                () -> ticket.map(Ticket::waited).orElse(Client.Waited.NONE),
+                () -> ticket.map(QueueTicket::waited).orElse(Client.Waited.NONE),
                 PeekingEndPoint.hasClientGone(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }

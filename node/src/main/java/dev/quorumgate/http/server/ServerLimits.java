@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.request.BodyLimit;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param scrapes for the responses with pushed metrics
  */
 public record ServerLimits(
-        PushQueue pushes, MemoryBudget headers, RequestBodies bodies, SendingSlots scrapes, Connections connections) {
+        PushQueue pushes, MemoryBudget headers, RequestBodies bodies, ResponseLimiter scrapes, Connections connections) {
     static final int THREADS_MAX = 200;
 
     /** Fewer than there are threads, so that health checks and pushes find one. */
@@ -53,27 +53,27 @@ public record ServerLimits(
         static final int PLAIN_BYTES = 3584;
         static final int TLS_BYTES = 12 << 10;
 
-        public static Connections of(HeapPlan plan, boolean hasTls) {
+        public static Connections of(HeapBudgets plan, boolean hasTls) {
             int bytesEach = hasTls ? TLS_BYTES : PLAIN_BYTES;
-            int max = (int) Math.min(MAX, plan.bytesOf(HeapPlan.Part.CONNECTIONS) / bytesEach);
+            int max = (int) Math.min(MAX, plan.bytesOf(HeapBudgets.Part.CONNECTIONS) / bytesEach);
             return new Connections(max, max / 4 * 3, bytesEach, IDLE_TIMEOUT);
         }
     }
 
     /** The limits of a node with this {@code --push.max-body-size}. */
-    public static ServerLimits of(HeapPlan plan, int bodyBytesMax, boolean hasTls) {
+    public static ServerLimits of(HeapBudgets plan, int bodyBytesMax, boolean hasTls) {
         Connections connections = Connections.of(plan, hasTls);
         return new ServerLimits(
                 // Each request of HTTP/2 needs about as much memory as a plain connection.
                 new PushQueue(
-                        plan.bytesOf(HeapPlan.Part.PUSHES),
+                        plan.bytesOf(HeapBudgets.Part.PUSHES),
                         Math.min(PUSHES_WAITING_MAX, Connections.of(plan, false).max)),
-                new MemoryBudget(plan.bytesOf(HeapPlan.Part.HEADERS), Long.MAX_VALUE),
+                new MemoryBudget(plan.bytesOf(HeapBudgets.Part.HEADERS), Long.MAX_VALUE),
                 new RequestBodies(
                         BodyLimit.of(bodyBytesMax, plan),
-                        plan.bytesOf(HeapPlan.Part.BODIES),
+                        plan.bytesOf(HeapBudgets.Part.BODIES),
                         RequestBodies.Pace.DEFAULT),
-                new SendingSlots(SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes"),
+                new ResponseLimiter(SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes"),
                 connections);
     }
 }

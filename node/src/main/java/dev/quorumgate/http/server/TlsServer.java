@@ -1,7 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.http.server.jetty.PlainHttpRefusal;
-import dev.quorumgate.http.server.jetty.ResetControl;
+import dev.quorumgate.http.server.jetty.StreamResetRateControl;
 import dev.quorumgate.http.webconfig.TlsMaterial;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -102,7 +102,7 @@ final class TlsServer {
 
     /**
      * Removes Jetty's own shutdown of sessions, whose future sometimes never completes when a client leaves meanwhile (seen with Jetty
-     * 12.1.14). {@link StoppingConnector} closes them.
+     * 12.1.14). {@link GracefulConnector} closes them.
      */
     private static HTTP2ServerConnectionFactory http2(HttpConfiguration http) {
         HTTP2ServerConnectionFactory factory = new HTTP2ServerConnectionFactory(http);
@@ -110,7 +110,7 @@ final class TlsServer {
         // Paused bodies must not use up the window of their connection, which Jetty renews when half of it is read.
         factory.setInitialStreamRecvWindow(ServerLimits.STREAM_WINDOW_BYTES);
         factory.setInitialSessionRecvWindow(2 * factory.getMaxConcurrentStreams() * ServerLimits.STREAM_WINDOW_BYTES);
-        ResetControl.addTo(factory);
+        StreamResetRateControl.addTo(factory);
         return factory;
     }
 }

@@ -41,9 +41,9 @@ public final class UnmatchedRequests {
         }
         ctx.header(Header.ALLOW, String.join(", ", allowed));
         if (Requests.method(ctx).equals(OPTIONS)) {
-            Answer.empty(ctx, 200);
+            PlainResponse.empty(ctx, 200);
         } else {
-            Refusals.send(ctx, 405, "Method Not Allowed" + PathHint.of(ctx));
+            ErrorResponses.send(ctx, 405, "Method Not Allowed" + PathHint.of(ctx));
         }
     }
 
@@ -56,28 +56,28 @@ public final class UnmatchedRequests {
                 .orElse("/");
         String trimmed = new RequestPath(path).withoutTrailingSlashes().decoded();
         if (request.malformed().isPresent()) {
-            Refusals.send(request.malformed().get(), ctx);
+            ErrorResponses.send(request.malformed().get(), ctx);
         } else if (method.equals(OPTIONS) && request.rawPath().equals("*")) {
-            Answer.empty(ctx, 200);
+            PlainResponse.empty(ctx, 200);
         } else if (path.isEmpty()) {
             redirect(ctx, request.prefix() + "/");
         } else if (method.equals("GET") && routedPaths.contains(NormalizedRequest.routable(trimmed))) {
             redirect(ctx, request.prefix() + trimmed);
         } else {
-            Refusals.send(ctx, 404, "404 page not found" + PathHint.of(ctx));
+            ErrorResponses.send(ctx, 404, "404 page not found" + PathHint.of(ctx));
         }
     }
 
     private static void redirect(Context ctx, String target) {
         String query = ctx.queryString();
         if (query != null && query.length() > REDIRECTED_QUERY_MAX) {
-            Refusals.send(
+            ErrorResponses.send(
                     ctx,
                     414,
                     "the query has more than " + REDIRECTED_QUERY_MAX + " bytes, too many for a redirect to " + target);
             return;
         }
         ctx.header(Header.LOCATION, query == null ? target : target + "?" + query);
-        Answer.empty(ctx, 301);
+        PlainResponse.empty(ctx, 301);
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.tls.InvalidPemException;
-import dev.quorumgate.common.tls.SmallFile;
-import dev.quorumgate.common.yaml.Place;
+import dev.quorumgate.common.tls.BoundedFileReader;
+import dev.quorumgate.common.yaml.SourcePosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,23 +15,23 @@ import java.util.Optional;
  * @param file empty if the configuration itself contains the PEM
  * @param inline the PEM; empty if it is in a file
  */
-public record PemSource(Place place, Optional<Path> file, Secret inline) {
+public record PemSource(SourcePosition place, Optional<Path> file, Secret inline) {
     interface Reading<T> {
         T read(String pem) throws InvalidPemException;
     }
 
-    static PemSource inFile(Place place, Path file) {
+    static PemSource inFile(SourcePosition place, Path file) {
         return new PemSource(place, Optional.of(file), new Secret(""));
     }
 
-    static PemSource inline(Place place, String pem) {
+    static PemSource inline(SourcePosition place, String pem) {
         return new PemSource(place, Optional.empty(), new Secret(pem));
     }
 
     /** Reads the PEM. Returns nothing if it is invalid; {@code problems} then explain why. */
-    <T> Optional<T> read(Reading<T> reading, Problems<Place> problems) {
+    <T> Optional<T> read(Reading<T> reading, ValidationErrors<SourcePosition> problems) {
         try {
-            return Optional.of(reading.read(file.isPresent() ? SmallFile.text(file.get()) : inline.text()));
+            return Optional.of(reading.read(file.isPresent() ? BoundedFileReader.text(file.get()) : inline.text()));
         } catch (InvalidPemException e) {
             problems.add(place, file.map(path -> "file '" + path + "' ").orElse("the inline value ") + e.getMessage());
         } catch (IOException e) {

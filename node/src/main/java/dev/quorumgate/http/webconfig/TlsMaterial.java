@@ -1,12 +1,12 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.text.Problems;
-import dev.quorumgate.common.tls.ClientTrust;
+import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.common.tls.ClientTrustManager;
 import dev.quorumgate.common.tls.Credentials;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
-import dev.quorumgate.common.tls.TrustPath;
-import dev.quorumgate.common.yaml.Place;
+import dev.quorumgate.common.tls.CertificateChain;
+import dev.quorumgate.common.yaml.SourcePosition;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -27,22 +27,22 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientA
     }
 
     /** A node cannot know which CAs its clients trust, so it assumes those of the system. */
-    public TrustPath path() {
-        return TrustPath.of(credentials.chain(), List.of());
+    public CertificateChain path() {
+        return CertificateChain.of(credentials.chain(), List.of());
     }
 
     /** Returns a context for servers, which treats client certificates as the configuration says. */
     public SSLContext context(WebConfig.Tls tls) throws GeneralSecurityException {
-        ClientTrust trust = tls.clientAuth().verifies()
-                ? ClientTrust.verifying(clientAuthorities, tls.clientAllowedNames())
-                : ClientTrust.unverified(tls.clientAllowedNames());
+        ClientTrustManager trust = tls.clientAuth().verifies()
+                ? ClientTrustManager.verifying(clientAuthorities, tls.clientAllowedNames())
+                : ClientTrustManager.unverified(tls.clientAllowedNames());
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(new KeyManager[] {credentials.keyManager()}, new TrustManager[] {trust}, null);
         return context;
     }
 
     /** Reads all of them. Returns nothing if that fails; {@code problems} then explain why. */
-    static Optional<TlsMaterial> load(WebConfig.Tls tls, Problems<Place> problems) {
+    static Optional<TlsMaterial> load(WebConfig.Tls tls, ValidationErrors<SourcePosition> problems) {
         Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::certificates, problems);
         Optional<PrivateKey> key = tls.key().read(Pem::privateKey, problems);
         Optional<List<X509Certificate>> authorities = tls.clientCa().isEmpty()

@@ -1,8 +1,8 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.text.Problems;
-import dev.quorumgate.common.yaml.Place;
-import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.common.yaml.SourcePosition;
+import dev.quorumgate.common.yaml.YamlMapping;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Reads {@code tls_server_config}. */
-record TlsReader(Section section, Problems<Place> problems) {
+record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems) {
     /** The protocol versions from old to new, which is also their alphabetical order. */
     private static final List<String> VERSIONS = List.of("TLS10", "TLS11", "TLS12", "TLS13");
 
@@ -30,7 +30,7 @@ record TlsReader(Section section, Problems<Place> problems) {
         Optional<PemSource> clientCa = pem("client_ca_file", "client_ca");
         ClientAuth clientAuth =
                 section.text("client_auth_type").map(TlsReader::clientAuth).orElse(ClientAuth.NONE);
-        List<Section.Text> names = section.list("client_allowed_sans");
+        List<YamlMapping.Text> names = section.list("client_allowed_sans");
         List<String> protocols = protocols();
         List<String> suites = cipherSuites(protocols);
         List<String> curves = curves();
@@ -62,7 +62,7 @@ record TlsReader(Section section, Problems<Place> problems) {
                 key.get(),
                 clientCa,
                 clientAuth,
-                names.stream().map(Section.Text::value).toList(),
+                names.stream().map(YamlMapping.Text::value).toList(),
                 protocols,
                 suites,
                 curves,
@@ -71,12 +71,12 @@ record TlsReader(Section section, Problems<Place> problems) {
 
     /** The file wins if both are given. */
     private Optional<PemSource> pem(String fileKey, String inlineKey) {
-        Optional<Section.Text> inline = section.text(inlineKey);
-        Optional<Section.Text> name = section.text(fileKey);
+        Optional<YamlMapping.Text> inline = section.text(inlineKey);
+        Optional<YamlMapping.Text> name = section.text(fileKey);
         if (name.isEmpty()) {
             return inline.map(text -> PemSource.inline(text.place(), text.value()));
         }
-        Place place = name.get().place();
+        SourcePosition place = name.get().place();
         try {
             Path path = place.file().toAbsolutePath().resolveSibling(name.get().value());
             return Optional.of(PemSource.inFile(place, path));
@@ -86,7 +86,7 @@ record TlsReader(Section section, Problems<Place> problems) {
         }
     }
 
-    private static ClientAuth clientAuth(Section.Text text) {
+    private static ClientAuth clientAuth(YamlMapping.Text text) {
         if (text.value().equals("RequireClientCert")) { // older files have this spelling
             return ClientAuth.REQUIRE_ANY;
         }
@@ -118,12 +118,12 @@ record TlsReader(Section section, Problems<Place> problems) {
     private String version(String key, String otherwise) {
         return section.text(key)
                 .filter(text -> text.isOneOf(VERSIONS))
-                .map(Section.Text::value)
+                .map(YamlMapping.Text::value)
                 .orElse(otherwise);
     }
 
     private List<String> cipherSuites(List<String> protocols) {
-        List<Section.Text> words = section.list("cipher_suites").stream()
+        List<YamlMapping.Text> words = section.list("cipher_suites").stream()
                 .filter(text -> text.isOneOf(CipherSuites.KNOWN))
                 .toList();
         List<String> suites = new ArrayList<>();
@@ -133,7 +133,7 @@ record TlsReader(Section section, Problems<Place> problems) {
         if (protocols.contains(PROTOCOLS.get("TLS13"))) {
             suites.addAll(CipherSuites.OF_TLS13); // Go does not let anybody choose among these
         }
-        for (Section.Text word : words) {
+        for (YamlMapping.Text word : words) {
             if (!CipherSuites.isSupported(word.value())) {
                 problems.warn(word.place(), "cipher_suites: this version of Java does not support " + word.value());
             } else if (!CipherSuites.OF_TLS13.contains(word.value())) {

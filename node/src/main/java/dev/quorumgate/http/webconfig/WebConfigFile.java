@@ -1,11 +1,11 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.concurrent.OwnerThread;
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.tls.FileWatcher;
-import dev.quorumgate.common.tls.SmallFile;
-import dev.quorumgate.common.tls.TrustPath;
-import dev.quorumgate.common.yaml.Place;
+import dev.quorumgate.common.tls.BoundedFileReader;
+import dev.quorumgate.common.tls.CertificateChain;
+import dev.quorumgate.common.yaml.SourcePosition;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public final class WebConfigFile implements Closeable {
     private final Optional<Path> file;
     private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
     private final FileWatcher watcher = new FileWatcher(this::reload);
-    private final OwnerThread thread = new OwnerThread("web-config");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("web-config");
 
     private volatile State state = new State(WebConfig.NONE, Optional.empty());
     private volatile Optional<String> problem = Optional.empty();
@@ -53,7 +53,7 @@ public final class WebConfigFile implements Closeable {
     public static WebConfigFile open(Optional<Path> file) throws InvalidWebConfigException {
         WebConfigFile opened = new WebConfigFile(file);
         if (file.isPresent()) {
-            Problems<Place> problems = new Problems<>();
+            ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
             WebConfig config = opened.config(file.get(), problems);
             Optional<TlsMaterial> material = opened.material(config, problems);
             if (!problems.isEmpty()) {
@@ -103,12 +103,12 @@ public final class WebConfigFile implements Closeable {
     private void reload() {
         Path changed = file.orElseThrow();
         State before = state;
-        Problems<Place> problems = new Problems<>();
+        ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         WebConfig config = config(changed, problems);
         // A file that was cut short is often valid, and must not open the node to everybody.
         if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && problems.isEmpty()) {
             problems.add(
-                    Place.beginOf(changed),
+                    SourcePosition.beginOf(changed),
                     "basic_auth_users has no users any more; restart the node to disable basic auth");
         }
         if (!problems.isEmpty()) {
@@ -138,7 +138,7 @@ public final class WebConfigFile implements Closeable {
         }
     }
 
-    private static Optional<String> problem(Problems<Place> problems) {
+    private static Optional<String> problem(ValidationErrors<SourcePosition> problems) {
         return !problems.isEmpty() ? Optional.of(problems.toString()) : Optional.empty();
     }
 
@@ -156,18 +156,18 @@ public final class WebConfigFile implements Closeable {
         }
     }
 
-    private WebConfig config(Path path, Problems<Place> problems) {
+    private WebConfig config(Path path, ValidationErrors<SourcePosition> problems) {
         watcher.watch(List.of(path));
         try {
-            return WebConfigReader.read(SmallFile.text(path), path, problems);
+            return WebConfigReader.read(BoundedFileReader.text(path), path, problems);
         } catch (IOException e) {
-            problems.add(Place.beginOf(path), String.valueOf(e.getMessage()));
+            problems.add(SourcePosition.beginOf(path), String.valueOf(e.getMessage()));
             return WebConfig.NONE;
         }
     }
 
     /** Also watches files that are unusable, because they may be written or repaired later. */
-    private Optional<TlsMaterial> material(WebConfig config, Problems<Place> problems) {
+    private Optional<TlsMaterial> material(WebConfig config, ValidationErrors<SourcePosition> problems) {
         return config.tls().flatMap(tls -> {
             watcher.watch(Stream.of(Optional.of(tls.certificate()), Optional.of(tls.key()), tls.clientCa())
                     .flatMap(Optional::stream)
@@ -182,18 +182,18 @@ public final class WebConfigFile implements Closeable {
      * A certificate outside its validity period never replaces a valid one, but new client CAs still apply, because they may revoke access. Without a valid
      * certificate, the new one is served: clients that skip verification accept it.
      */
-    private TlsMaterial keepValidCertificate(TlsMaterial loaded, PemSource source, Problems<Place> problems) {
+    private TlsMaterial keepValidCertificate(TlsMaterial loaded, PemSource source, ValidationErrors<SourcePosition> problems) {
         if (state.tls().isEmpty()) {
             return loaded;
         }
         TlsMaterial current = state.tls().get();
-        TrustPath before = current.path();
-        TrustPath next = TrustPath.to(List.of(before.authority()), loaded.path().certificates());
+        CertificateChain before = current.path();
+        CertificateChain next = CertificateChain.to(List.of(before.authority()), loaded.path().certificates());
         Instant now = Instant.now();
         if (!before.isValidAt(now) || !next.authority().equals(before.authority())) {
             // Clients may trust a CA in the middle of either chain, so only the leaves are certain to matter.
-            before = new TrustPath(List.of(before.leaf()));
-            next = new TrustPath(List.of(next.leaf()));
+            before = new CertificateChain(List.of(before.leaf()));
+            next = new CertificateChain(List.of(next.leaf()));
         }
         Optional<String> invalid = next.problemAt(now);
         if (invalid.isEmpty() || !before.isValidAt(now)) {

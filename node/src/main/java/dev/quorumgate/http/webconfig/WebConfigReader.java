@@ -1,10 +1,10 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.Quantities;
-import dev.quorumgate.common.yaml.Place;
-import dev.quorumgate.common.yaml.Section;
-import dev.quorumgate.common.yaml.WrittenValues;
+import dev.quorumgate.common.yaml.SourcePosition;
+import dev.quorumgate.common.yaml.YamlMapping;
+import dev.quorumgate.common.yaml.YamlValueFormatter;
 import dev.quorumgate.common.yaml.YamlFile;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the file of {@code --web.config.file}, which has the keys of the Pushgateway and the Prometheus exporters. */
-record WebConfigReader(Problems<Place> problems) {
+record WebConfigReader(ValidationErrors<SourcePosition> problems) {
     /** The headers that the file may set, with their allowed values; any if there are none. */
     private static final SortedMap<String, List<String>> HEADERS = new TreeMap<>(Map.of(
             "Strict-Transport-Security", List.of(),
@@ -44,39 +44,39 @@ record WebConfigReader(Problems<Place> problems) {
      *
      * @param file that contained the text: the files that it names are relative to its folder
      */
-    static WebConfig read(String text, Path file, Problems<Place> problems) {
+    static WebConfig read(String text, Path file, ValidationErrors<SourcePosition> problems) {
         return YamlFile.root(text, file, "basic_auth_users", problems)
                 .map(root -> new WebConfigReader(problems).config(root))
                 .orElse(WebConfig.NONE);
     }
 
-    private WebConfig config(Section root) {
+    private WebConfig config(YamlMapping root) {
         Optional<WebConfig.Tls> tls =
                 root.section("tls_server_config").flatMap(section -> new TlsReader(section, problems).read());
-        Optional<Section> http = root.section("http_server_config");
+        Optional<YamlMapping> http = root.section("http_server_config");
         boolean http2 = http.map(section -> section.bool("http2", true)).orElse(true);
         SortedMap<String, String> headers = http.map(this::headers).orElseGet(TreeMap::new);
         Optional<WebConfig.RateLimit> rateLimit = root.section("rate_limit").flatMap(this::rateLimit);
         Map<String, Secret> passwords =
                 root.section("basic_auth_users").map(this::passwords).orElse(Map.of());
-        http.ifPresent(Section::refuseOthers);
+        http.ifPresent(YamlMapping::refuseOthers);
         root.refuseOthers();
         return new WebConfig(tls, http2, headers, rateLimit, passwords, problems.warnings());
     }
 
-    private SortedMap<String, String> headers(Section http) {
+    private SortedMap<String, String> headers(YamlMapping http) {
         SortedMap<String, String> headers = new TreeMap<>();
-        Optional<Section> section = http.section("headers");
-        section.map(Section::texts).orElse(Map.of()).forEach((name, text) -> {
+        Optional<YamlMapping> section = http.section("headers");
+        section.map(YamlMapping::texts).orElse(Map.of()).forEach((name, text) -> {
             List<String> allowed = HEADERS.get(name);
             if (allowed == null) {
                 problems.add(
                         section.get().placeOf(name),
-                        "the header " + WrittenValues.shown(name) + " cannot be set here; " + insteadOf(name));
+                        "the header " + YamlValueFormatter.shown(name) + " cannot be set here; " + insteadOf(name));
             } else if (!HEADER_VALUE.matcher(text.value()).matches()) {
                 text.refuse("expected one line of ASCII characters");
             } else if (!allowed.isEmpty() && !text.value().isEmpty() && !allowed.contains(text.value())) {
-                text.refuse("expected " + String.join(" or ", allowed) + ", got " + WrittenValues.shown(text.value()));
+                text.refuse("expected " + String.join(" or ", allowed) + ", got " + YamlValueFormatter.shown(text.value()));
             } else if (!text.value().isEmpty()) {
                 headers.put(name, text.value());
             }
@@ -87,21 +87,21 @@ record WebConfigReader(Problems<Place> problems) {
     private static String insteadOf(String header) {
         return header.toLowerCase(Locale.ROOT).startsWith("access-control-")
                 ? "to let web pages of other origins push, start the node with --web.cors.origin"
-                : WrittenValues.guess(header, HEADERS.keySet()) + " Allowed headers are " + HEADERS.keySet();
+                : YamlValueFormatter.guess(header, HEADERS.keySet()) + " Allowed headers are " + HEADERS.keySet();
     }
 
-    private Optional<WebConfig.RateLimit> rateLimit(Section section) {
+    private Optional<WebConfig.RateLimit> rateLimit(YamlMapping section) {
         Optional<Duration> interval = section.text("interval")
                 .flatMap(text -> text.parsed(Quantities::duration, "a duration with a unit, such as 100ms or 1s"))
                 .filter(duration -> !duration.isZero());
-        Optional<Section.Text> burst = section.text("burst");
+        Optional<YamlMapping.Text> burst = section.text("burst");
         // An invalid burst counts as 1, so that it causes no further problems.
         int atOnce = burst.flatMap(text -> text.parsed(WebConfigReader::burst, "a number from 0 to " + BURST_MAX))
                 .orElse(burst.isEmpty() ? 0 : 1);
         section.refuseOthers();
         if (interval.isPresent() && atOnce == 0) {
             problems.add(
-                    burst.map(Section.Text::place).orElse(section.place()),
+                    burst.map(YamlMapping.Text::place).orElse(section.place()),
                     "burst: expected at least 1; otherwise every request would be rejected");
         }
         return interval.map(each -> new WebConfig.RateLimit(each, atOnce));
@@ -114,7 +114,7 @@ record WebConfigReader(Problems<Place> problems) {
                 .filter(burst -> burst <= BURST_MAX);
     }
 
-    private Map<String, Secret> passwords(Section users) {
+    private Map<String, Secret> passwords(YamlMapping users) {
         Map<String, Secret> passwords = new HashMap<>();
         users.texts().forEach((name, hash) -> {
             Matcher matcher = BCRYPT.matcher(hash.value());

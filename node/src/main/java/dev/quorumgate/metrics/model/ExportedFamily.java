@@ -16,7 +16,7 @@ public record ExportedFamily(FamilyMetadata metadata, Temporality temporality, L
     }
 
     /** One value. */
-    public record Point(PushedMetric metric, PointPlace place) {}
+    public record Point(PushedMetric metric, DataPointKey place) {}
 
     /** Returns the value of a level that has ended. It is a gauge with the NaN by which Prometheus marks a stale series. */
     public static byte[] noValue() {

@@ -39,7 +39,7 @@ public record ExportingProcess(
 
     /** The log has these names. */
     public enum Trait {
-        /** See {@link PointStream#of}. */
+        /** See {@link StreamIds#of}. */
         NAMED,
         /** Its name belongs to one process. */
         UNIQUE,
@@ -58,8 +58,8 @@ public record ExportingProcess(
         return traits.contains(trait);
     }
 
-    public PointStream streamOf(PointPlace place) {
-        return PointStream.of(resource, has(Trait.NAMED), place);
+    public StreamIds streamOf(DataPointKey place) {
+        return StreamIds.of(resource, has(Trait.NAMED), place);
     }
 
     public ExportingProcess asSibling() {

@@ -38,8 +38,8 @@ final class CreationTimes {
     static boolean areOf(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
         MetricCursor owned = owner.cursor();
         for (MetricCursor metric = gauge.cursor(); metric.nextMetric(); ) {
-            double value = Amounts.number(metric);
-            if (!(value >= TIME_MIN && value < TIME_MAX) || !KnownCounters.advanceTo(metric, owned)) {
+            double value = CheckedArithmetic.number(metric);
+            if (!(value >= TIME_MIN && value < TIME_MAX) || !CounterFastPath.advanceTo(metric, owned)) {
                 return false;
             }
         }

@@ -20,7 +20,7 @@ final class DistributionCheck {
             if (Double.isNaN(bucket.getUpperBound())
                     || (last.hasUpperBound() && last.getUpperBound() == bucket.getUpperBound())) {
                 throw new NotAddableException(
-                        "the bound " + Amounts.shown(bucket.getUpperBound()) + " is no number, or occurs twice");
+                        "the bound " + CheckedArithmetic.shown(bucket.getUpperBound()) + " is no number, or occurs twice");
             }
             if (count(bucket) < count(last)) {
                 throw new NotAddableException("the buckets are not cumulative: " + shown(last) + ", but "
@@ -29,9 +29,9 @@ final class DistributionCheck {
             last = bucket;
         }
         Histogram complete = withCount(pushed, last);
-        double count = Amounts.count(complete.getSampleCountFloat(), complete.getSampleCount());
+        double count = CheckedArithmetic.count(complete.getSampleCountFloat(), complete.getSampleCount());
         if (isInfinite(last) ? count != count(last) : count < count(last)) {
-            throw new NotAddableException("_count is " + Amounts.shown(count) + ", but " + shown(last));
+            throw new NotAddableException("_count is " + CheckedArithmetic.shown(count) + ", but " + shown(last));
         }
         requireSum(pushed.hasSampleSum(), count, storedSum);
         return complete;
@@ -77,10 +77,10 @@ final class DistributionCheck {
     }
 
     private static double count(Bucket bucket) {
-        return Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+        return CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
     }
 
     private static String shown(Bucket bucket) {
-        return "le=\"" + Amounts.shown(bucket.getUpperBound()) + "\" is " + Amounts.shown(count(bucket));
+        return "le=\"" + CheckedArithmetic.shown(bucket.getUpperBound()) + "\" is " + CheckedArithmetic.shown(count(bucket));
     }
 }

@@ -15,7 +15,7 @@ public final class Distributions {
     /** Returns whether a series of a histogram would lose buckets as a summary. */
     public static boolean hasBuckets(MetricFamily family) throws NotAddableException {
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
-            Histogram histogram = Amounts.value(series).getHistogram();
+            Histogram histogram = CheckedArithmetic.value(series).getHistogram();
             if (HistogramSum.isNative(histogram)
                     || !HistogramSum.bounds(histogram).isEmpty()) {
                 return true;
@@ -27,7 +27,7 @@ public final class Distributions {
     /** Returns whether a series of a summary would lose quantiles as a histogram. */
     public static boolean hasQuantiles(MetricFamily family) throws NotAddableException {
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
-            if (Amounts.value(series).getSummary().getQuantileCount() > 0) {
+            if (CheckedArithmetic.value(series).getSummary().getQuantileCount() > 0) {
                 return true;
             }
         }
@@ -44,7 +44,7 @@ public final class Distributions {
         boolean isSummary = family.type() == MetricType.SUMMARY;
         MetricFamily.Builder other = new MetricFamily.Builder();
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
-            Metric value = Amounts.value(series);
+            Metric value = CheckedArithmetic.value(series);
             other.add(
                     series, (isSummary ? histogram(value.getSummary()) : summary(value.getHistogram())).toByteArray());
             if (series.labels().stream().anyMatch(label -> label.name().equals(isSummary ? "le" : "quantile"))) {

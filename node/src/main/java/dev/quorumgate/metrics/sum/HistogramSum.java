@@ -77,10 +77,10 @@ final class HistogramSum {
         double count = 0;
         double sum = 0;
         for (Histogram part : parts) {
-            count = Amounts.addCounts(count, count(part));
+            count = CheckedArithmetic.addCounts(count, count(part));
             sum += part.getSampleSum();
         }
-        total.setSampleSum(Amounts.finite(sum));
+        total.setSampleSum(CheckedArithmetic.finite(sum));
         if (isFractional) {
             total.setSampleCountFloat(count);
         } else {
@@ -113,7 +113,7 @@ final class HistogramSum {
 
     private void add(Bucket.Builder bucket, double more) throws NotAddableException {
         double count =
-                Amounts.addCounts(Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), more);
+                CheckedArithmetic.addCounts(CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), more);
         if (isFractional) {
             bucket.setCumulativeCountFloat(count);
         } else {
@@ -130,7 +130,7 @@ final class HistogramSum {
         for (Histogram part : parts) {
             negative.addNegative(part);
             positive.addPositive(part);
-            zeros = Amounts.addCounts(zeros, Amounts.count(part.getZeroCountFloat(), part.getZeroCount()));
+            zeros = CheckedArithmetic.addCounts(zeros, CheckedArithmetic.count(part.getZeroCountFloat(), part.getZeroCount()));
             if (part.getExemplarsCount() > 0) {
                 total.clearExemplars().addAllExemplars(part.getExemplarsList());
             }
@@ -172,11 +172,11 @@ final class HistogramSum {
     }
 
     static double count(Bucket bucket) {
-        return Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+        return CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
     }
 
     static double count(Histogram histogram) {
-        return Amounts.count(histogram.getSampleCountFloat(), histogram.getSampleCount());
+        return CheckedArithmetic.count(histogram.getSampleCountFloat(), histogram.getSampleCount());
     }
 
     /** Returns the same bits for 0 and -0, and for each NaN. */

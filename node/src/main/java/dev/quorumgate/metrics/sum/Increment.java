@@ -52,7 +52,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
      * @param work is given the size of each piece of work before it is done, in steps of about a tenth of a microsecond; it may throw
      */
     public MetricFamily addTo(
-            MetricFamily stored, Origin origin, long timeNanos, Optional<Leniency> leniency, LongConsumer work)
+            MetricFamily stored, Origin origin, long timeNanos, Optional<BucketMergePolicy> leniency, LongConsumer work)
             throws NotAddableException {
         work.accept(FAMILY_STEPS + stored.metricCount() + stored.byteCount() / COPIED_BYTES_PER_STEP);
         MetricType storedType = isCounter(stored) ? MetricType.COUNTER : stored.type();
@@ -64,7 +64,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
         MetricFamily added = family.as(type);
         MetricFamily total =
-                type == MetricType.COUNTER && origin != Origin.LEVEL ? KnownCounters.add(stored, added, origin) : null;
+                type == MetricType.COUNTER && origin != Origin.LEVEL ? CounterFastPath.add(stored, added, origin) : null;
         return total != null
                 ? total
                 : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos, leniency), work);
@@ -106,7 +106,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                 requireNoClearMode(labels);
                 Optional<Metric> total = Optional.empty();
                 if (hasOld && old.hasLabelsOf(added)) {
-                    total = Optional.of(Amounts.value(old));
+                    total = Optional.of(CheckedArithmetic.value(old));
                     hasOld = old.nextMetric();
                 }
                 for (; hasAdded && added.hasLabelsOf(first); hasAdded = added.nextMetric()) {
@@ -114,7 +114,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                             - added.valueStart()
                             + total.map(Metric::getSerializedSize).orElse(0);
                     work.accept(SERIES_STEPS + bytes / DECODED_BYTES_PER_STEP);
-                    total = Optional.of(sum.add(total, Amounts.value(added)));
+                    total = Optional.of(sum.add(total, CheckedArithmetic.value(added)));
                 }
                 totals.add(labels, total.orElseThrow().toByteArray());
             } catch (NotAddableException e) {

@@ -63,7 +63,7 @@ public final class Increments {
         for (MetricFamily family : families) {
             increments.add(family, owners.get(family.name()));
         }
-        for (UntypedParts parts : UntypedParts.in(families)) {
+        for (UntypedDistribution parts : UntypedDistribution.in(families)) {
             increments.join(parts, mayJoin, storedTypes);
         }
         increments.byName.replaceAll((name, increment) -> relabelled(increment, aggregation, work));
@@ -121,7 +121,7 @@ public final class Increments {
         return CreationTimes.areOf(owner, gauge);
     }
 
-    private void join(UntypedParts parts, boolean mayJoin, Function<String, Optional<MetricType>> storedTypes)
+    private void join(UntypedDistribution parts, boolean mayJoin, Function<String, Optional<MetricType>> storedTypes)
             throws NotAddableException {
         List<Increment> each = parts.families().stream()
                 .map(family -> Objects.requireNonNull(byName.get(family.name())))

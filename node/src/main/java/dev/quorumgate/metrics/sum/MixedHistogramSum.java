@@ -19,7 +19,7 @@ import java.util.TreeSet;
  *
  * @param nativeBucketsMax see {@link HistogramSum#within}
  */
-record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax) {
+record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeBucketsMax) {
     private static final long SHOWN_NANOS = Duration.ofHours(1).toNanos();
     private static final long KEPT_NANOS = Duration.ofDays(30).toNanos();
     private static final int UNSENT_MAX = 300;
@@ -35,12 +35,12 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
     /** Returns whether the total starts again. Prometheus takes finer native buckets for a reset, so they cannot come in another way. */
     boolean restarts(Histogram stored, Histogram pushed) {
         if (!leniency.mayRestart()
-                || !UnsentBuckets.areIn(stored)
+                || !StaleBuckets.areIn(stored)
                 || HistogramSum.count(pushed) == 0
                 || needsNativeBuckets(stored, pushed)) {
             return false;
         }
-        UnsentBuckets unsent = UnsentBuckets.of(stored);
+        StaleBuckets unsent = StaleBuckets.of(stored);
         return unsent.nativeSince() != 0
                 && timeNanos - unsent.nativeSince()
                         >= (timeNanos - unsent.addedNanos() >= PAUSE_NANOS ? SHOWN_NANOS : RESET_LATEST_NANOS);
@@ -57,7 +57,7 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
         boolean isNeeded = needsNativeBuckets(stored, pushed);
         List<Double> sent = HistogramSum.bounds(pushed);
         if (isNeeded
-                && !UnsentBuckets.areIn(stored)
+                && !StaleBuckets.areIn(stored)
                 && HistogramSum.isNative(stored) == HistogramSum.isNative(pushed)
                 && sent.equals(HistogramSum.bounds(stored))) {
             return HistogramSum.within(HistogramSum.ofAlike(List.of(stored, pushed)), nativeBucketsMax);
@@ -66,11 +66,11 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
             return stored.toBuilder(); // an idle sender says nothing about buckets
         }
         leniency.work().accept(stepsToConvert(stored) + stepsToConvert(pushed));
-        UnsentBuckets before = UnsentBuckets.of(stored);
+        StaleBuckets before = StaleBuckets.of(stored);
         Histogram.Builder total =
                 HistogramSum.within(HistogramSum.ofAlike(alike(withHidden(stored, before), pushed)), nativeBucketsMax);
-        SortedMap<Double, UnsentBuckets.Classic> unsent = hideUnsent(total, Set.copyOf(sent), before);
-        new UnsentBuckets(
+        SortedMap<Double, StaleBuckets.Classic> unsent = hideUnsent(total, Set.copyOf(sent), before);
+        new StaleBuckets(
                         isNeeded ? 0 : before.nativeSince() == 0 ? timeNanos : before.nativeSince(), timeNanos, unsent)
                 .writeTo(total);
         if (unsent.values().stream().anyMatch(this::isShown)
@@ -85,7 +85,7 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
         return 4L * Math.max(0, part.getPositiveDeltaCount() + part.getNegativeDeltaCount() - UNSENT_MAX);
     }
 
-    private static Histogram withHidden(Histogram stored, UnsentBuckets unsent) {
+    private static Histogram withHidden(Histogram stored, StaleBuckets unsent) {
         Histogram.Builder whole = stored.toBuilder();
         Set<Double> shown = Set.copyOf(HistogramSum.bounds(stored));
         unsent.classic().forEach((bound, bucket) -> {
@@ -109,16 +109,16 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
     }
 
     /** Removes the classic buckets that were not sent for long, and returns all that are unsent and still kept. */
-    private SortedMap<Double, UnsentBuckets.Classic> hideUnsent(
-            Histogram.Builder total, Set<Double> sent, UnsentBuckets before) {
-        SortedMap<Double, UnsentBuckets.Classic> unsent = new TreeMap<>();
+    private SortedMap<Double, StaleBuckets.Classic> hideUnsent(
+            Histogram.Builder total, Set<Double> sent, StaleBuckets before) {
+        SortedMap<Double, StaleBuckets.Classic> unsent = new TreeMap<>();
         List<Bucket> all = List.copyOf(total.getBucketList());
         total.clearBucket();
         for (Bucket bucket : all) {
             double bound = bucket.getUpperBound();
-            UnsentBuckets.Classic old = before.classic().get(bound);
-            UnsentBuckets.Classic next =
-                    new UnsentBuckets.Classic(old == null ? timeNanos : old.since(), HistogramSum.count(bucket));
+            StaleBuckets.Classic old = before.classic().get(bound);
+            StaleBuckets.Classic next =
+                    new StaleBuckets.Classic(old == null ? timeNanos : old.since(), HistogramSum.count(bucket));
             if (sent.contains(bound) || bound == Double.POSITIVE_INFINITY) {
                 total.addBucket(bucket);
             } else if (timeNanos - next.since() < KEPT_NANOS && unsent.size() < Math.max(UNSENT_MAX, sent.size())) {
@@ -131,7 +131,7 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
         return unsent;
     }
 
-    private boolean isShown(UnsentBuckets.Classic bucket) {
+    private boolean isShown(StaleBuckets.Classic bucket) {
         return timeNanos - bucket.since() < SHOWN_NANOS;
     }
 }

@@ -136,7 +136,7 @@ final class NativeBucketSum {
             if (size == 0 || indexes[size - 1] != index) {
                 append(index, 0);
             }
-            counts[size - 1] = Amounts.addCounts(counts[size - 1], count);
+            counts[size - 1] = CheckedArithmetic.addCounts(counts[size - 1], count);
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param timeNanos the creation time of new totals
  */
 record SeriesSum(
-        MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos, Optional<Leniency> leniency) {
+        MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos, Optional<BucketMergePolicy> leniency) {
     /** Twice the default of the SDKs of OpenTelemetry. This belongs to the format of the log. */
     private static final int EXPORTED_BUCKETS_MAX = 320;
 
@@ -57,7 +57,7 @@ record SeriesSum(
 
     /** Like a counter that is a level, it has no creation time. */
     private Metric level(Optional<Metric> stored, Metric pushed) throws NotAddableException {
-        if (stored.filter(old -> Gains.isAhead(old, pushed)).isPresent()) {
+        if (stored.filter(old -> CumulativeToDelta.isAhead(old, pushed)).isPresent()) {
             leniency.ifPresent(lenient -> lenient.warnings().accept(Warning.Kind.LEVEL_FELL));
         }
         return type == MetricType.SUMMARY
@@ -73,7 +73,7 @@ record SeriesSum(
     private double gauge(Optional<Double> stored, double pushed) throws NotAddableException {
         double value = stored.isPresent() ? mode.combine(stored.get(), pushed) : pushed;
         if (mode.isSum()) {
-            return stored.isPresent() ? sum(stored.get(), pushed) : Amounts.finite(value);
+            return stored.isPresent() ? sum(stored.get(), pushed) : CheckedArithmetic.finite(value);
         }
         return Double.isNaN(value) ? Double.NaN : value; // processors may change the bits of other NaNs
     }
@@ -107,7 +107,7 @@ record SeriesSum(
         }
         return total.clearQuantile()
                 .setSampleCount(
-                        (long) Amounts.addCounts((double) total.getSampleCount(), (double) pushed.getSampleCount()))
+                        (long) CheckedArithmetic.addCounts((double) total.getSampleCount(), (double) pushed.getSampleCount()))
                 .setSampleSum(sum(total.getSampleSum(), pushed.getSampleSum()));
     }
 
@@ -127,7 +127,7 @@ record SeriesSum(
             return HistogramSum.of(stored, pushed);
         }
         double storedSum = stored.map(Histogram::getSampleSum).orElse(0.0);
-        Amounts.requireEffect(storedSum, pushed.getSampleSum());
+        CheckedArithmetic.requireEffect(storedSum, pushed.getSampleSum());
         Histogram complete = DistributionCheck.completed(pushed, storedSum);
         return stored.isPresent() && leniency.isPresent()
                 ? mixed().add(stored.get(), complete)
@@ -143,9 +143,9 @@ record SeriesSum(
     }
 
     private double sum(double stored, double pushed) throws NotAddableException {
-        double total = Amounts.finite(stored + pushed);
+        double total = CheckedArithmetic.finite(stored + pushed);
         if (isChecked()) {
-            Amounts.requireEffect(stored, pushed);
+            CheckedArithmetic.requireEffect(stored, pushed);
         }
         return total;
     }

@@ -2,15 +2,15 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import java.util.Optional;
 
 /** The rights that each command needs. A result is the text of the refusal; empty if the command is allowed. The keys of a deletion or a restore are checked as they are reached, because the command may pause before. */
-record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<Optional<String>> {
+record AccessCheck(Permissions client, EntryWorkMeter work) implements Command.Cases<Optional<String>> {
     @Override
     public Optional<String> push(Command.Push push) {
-        return client.denial(Right.PUSH, push.key());
+        return client.denial(Permission.PUSH, push.key());
     }
 
     @Override
@@ -27,32 +27,32 @@ record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<
 
     @Override
     public Optional<String> recordFailure(Command.RecordFailure failure) {
-        return client.denial(Right.PUSH, failure.key());
+        return client.denial(Permission.PUSH, failure.key());
     }
 
     @Override
     public Optional<String> noteRefusal(Command.NoteRefusal refusal) {
-        return client.denial(Right.PUSH, refusal.key());
+        return client.denial(Permission.PUSH, refusal.key());
     }
 
     @Override
     public Optional<String> ping(Command.Ping ping) {
-        return client.denial(Right.PUSH, ping.key());
+        return client.denial(Permission.PUSH, ping.key());
     }
 
     @Override
     public Optional<String> export(Command.Export export) {
-        return client.denial(Right.PUSH, export.key());
+        return client.denial(Permission.PUSH, export.key());
     }
 
     @Override
     public Optional<String> delete(Command.Delete delete) {
-        return client.denial(Right.DELETE, delete.key());
+        return client.denial(Permission.DELETE, delete.key());
     }
 
     @Override
     public Optional<String> deleteMatching(Command.DeleteMatching delete) {
-        return client.denialForAny(Right.DELETE);
+        return client.denialForAny(Permission.DELETE);
     }
 
     @Override
@@ -62,7 +62,7 @@ record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<
 
     @Override
     public Optional<String> wipe(Command.Wipe wipe) {
-        return client.denialForAll(Right.ADMIN);
+        return client.denialForAll(Permission.ADMIN);
     }
 
     @Override
@@ -73,13 +73,13 @@ record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<
     @Override
     public Optional<String> changeSeries(Command.ChangeSeries change) {
         return change.action() == Command.SeriesAction.DELETE
-                ? client.denial(Right.DELETE, change.key())
+                ? client.denial(Permission.DELETE, change.key())
                 : Optional.of("only the leader expires, merges and recounts series");
     }
 
     @Override
     public Optional<String> restoreSeries(Command.RestoreSeries restore) {
-        return client.denial(Right.DELETE, restore.key());
+        return client.denial(Permission.DELETE, restore.key());
     }
 
     @Override

@@ -7,8 +7,8 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
@@ -37,24 +37,24 @@ public final class CommandExecutor {
      *
      * @throws IllegalArgumentException if the entry is already part of the view, which is a mistake of the caller
      */
-    public static Transition apply(Groups view, Batch batch) {
-        Groups.Position position = view.position();
+    public static StateTransition apply(StateView view, Batch batch) {
+        StateView.Position position = view.position();
         if (batch.index() <= position.appliedIndex()) {
             throw new IllegalArgumentException(
                     "log entry " + batch.index() + " is already applied, at " + position.appliedIndex());
         }
         EntryContext entry = new EntryContext(KeyRepair.ifNeeded(view, batch), batch);
         List<Outcome> outcomes = new CommandExecutor(entry).applyAll(batch);
-        return new Transition(entry.finish(), outcomes, entry.work().steps());
+        return new StateTransition(entry.finish(), outcomes, entry.work().steps());
     }
 
     /** Returns the effect that a command would have on a view. */
-    public static Transition tried(Groups view, Command command) {
+    public static StateTransition tried(StateView view, Command command) {
         return tried(view, command, view.position().timeNanos());
     }
 
     /** The same at a later time than that of the last entry. */
-    public static Transition tried(Groups view, Command command, long timeNanos) {
+    public static StateTransition tried(StateView view, Command command, long timeNanos) {
         // The view raises this format to that of real entries.
         return apply(
                 view,
@@ -112,7 +112,7 @@ public final class CommandExecutor {
             if (hasEffect(inner, outcome)) {
                 return outcome;
             }
-        } catch (EntryWork.ExceededException e) {
+        } catch (EntryWorkMeter.ExceededException e) {
             outcome = entry.work().isLight()
                     ? new Outcome.Deferred()
                     : Refusal.because(e, entry.work()).ofPushAt(0);

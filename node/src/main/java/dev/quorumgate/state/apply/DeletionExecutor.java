@@ -10,14 +10,14 @@ import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
@@ -33,8 +33,8 @@ final class DeletionExecutor {
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
-    private final EntryWork work;
-    private final DeletedRuns runs;
+    private final EntryWorkMeter work;
+    private final RunRetention runs;
 
     /** The effect of the command so far. Its id is that of the deletion in the trash. */
     private Backlog.Result result;
@@ -44,7 +44,7 @@ final class DeletionExecutor {
         this.caller = caller;
         this.delta = entry.groups();
         this.work = entry.work();
-        this.runs = new DeletedRuns(entry);
+        this.runs = new RunRetention(entry);
         this.result = new Backlog.Result(caller.sequence(), 0, 0);
     }
 
@@ -60,11 +60,11 @@ final class DeletionExecutor {
         List<GroupingKey> permitted = new ArrayList<>();
         int[] seen = {0};
         delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (each, group) -> {
-            if (!each.job().equals(key.job()) || work.hasUsed(EntryWork.SLICE_STEPS)) {
+            if (!each.job().equals(key.job()) || work.hasUsed(EntryWorkMeter.SLICE_STEPS)) {
                 return false;
             }
             work.spendExcused(1, 0);
-            if (caller.rights().may(Right.DELETE, each)) {
+            if (caller.rights().may(Permission.DELETE, each)) {
                 permitted.add(each);
             }
             return ++seen[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
@@ -79,7 +79,7 @@ final class DeletionExecutor {
         int done = 0;
         for (; done < command.keys().size() && !work.hasUsed(pauseAt(isContinued)); done++) {
             GroupingKey key = command.keys().get(done);
-            Optional<String> denial = caller.rights().denial(Right.DELETE, key);
+            Optional<String> denial = caller.rights().denial(Permission.DELETE, key);
             if (denial.isPresent()) {
                 return Outcome.Rejected.denied(denial.get());
             }
@@ -120,12 +120,12 @@ final class DeletionExecutor {
     /** Returns the number of matching groups; empty if it takes too long. The node of the client has counted them a moment ago. */
     private OptionalLong count(GroupSelector selector, long seenSequence) {
         long[] count = {0};
-        Optional<GroupingKey> paused = new GroupScan(delta, EntryWork.SLICE_STEPS)
+        Optional<GroupingKey> paused = new GroupScan(delta, EntryWorkMeter.SLICE_STEPS)
                 .run(
                         selector,
                         GroupScan.FIRST,
                         group -> group.since() <= seenSequence,
-                        group -> count[0] += caller.rights().may(Right.DELETE, group.key()) ? 1 : 0);
+                        group -> count[0] += caller.rights().may(Permission.DELETE, group.key()) ? 1 : 0);
         return paused.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
     }
 
@@ -135,9 +135,9 @@ final class DeletionExecutor {
         try {
             matching = new Selection(command.selector(), command.stepsMax())
                     .from(delta.byKey()).stream()
-                            .filter(group -> caller.rights().may(Right.DELETE, group.key()))
+                            .filter(group -> caller.rights().may(Permission.DELETE, group.key()))
                             .toList();
-        } catch (TooMuchToMatchException e) {
+        } catch (SelectorTooExpensiveException e) {
             return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
         }
         return command.expectedCount().orElse(matching.size()) == matching.size()
@@ -161,7 +161,7 @@ final class DeletionExecutor {
             return new Outcome.Deferred();
         }
         Backlog.Deletion deletion =
-                new Backlog.Deletion(selector, client.selectors(Right.DELETE), seenSequence, GroupScan.FIRST, result);
+                new Backlog.Deletion(selector, client.selectors(Permission.DELETE), seenSequence, GroupScan.FIRST, result);
         return advance(deletion, pauseAt(false)).map(this::pause).orElseGet(() -> result.outcome());
     }
 
@@ -182,14 +182,14 @@ final class DeletionExecutor {
     /** Returns what is left of the deletion; empty if it is complete. */
     private Optional<Backlog.Deletion> advance(Backlog.Deletion deletion, long pauseAtSteps) {
         result = deletion.soFar();
-        Permissions client = Permissions.of(Right.DELETE, deletion.permitted()).with(delta.matching());
+        Permissions client = Permissions.of(Permission.DELETE, deletion.permitted()).with(delta.matching());
         Optional<GroupingKey> next = new GroupScan(delta, pauseAtSteps)
                 .run(
                         deletion.selector(),
                         deletion.next(),
                         group -> group.since() <= deletion.seenSequence() && group.pushSequence() <= deletion.id(),
                         group -> {
-                            if (client.may(Right.DELETE, group.key())) {
+                            if (client.may(Permission.DELETE, group.key())) {
                                 remove(group);
                                 runs.deleted(
                                         group.key(),
@@ -205,7 +205,7 @@ final class DeletionExecutor {
 
     /** The first step is the largest, so that most deletions take effect at once. */
     private static long pauseAt(boolean isContinued) {
-        return isContinued ? EntryWork.SLICE_STEPS : EntryWork.COMMAND_STEPS - EntryWork.SLICE_STEPS / 2;
+        return isContinued ? EntryWorkMeter.SLICE_STEPS : EntryWorkMeter.COMMAND_STEPS - EntryWorkMeter.SLICE_STEPS / 2;
     }
 
     Outcome expire(Command.Expire command) {
@@ -215,7 +215,7 @@ final class DeletionExecutor {
         }
         long leftovers = 0;
         int done = 0;
-        for (; done < command.keys().size() && !work.hasUsed(EntryWork.SLICE_STEPS); done++) {
+        for (; done < command.keys().size() && !work.hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
             GroupingKey key = command.keys().get(done);
             Group group = delta.group(key);
             // A key that occurs twice has been renewed by its first expiry.
@@ -258,7 +258,7 @@ final class DeletionExecutor {
 
     private void retire(GroupingKey key) {
         Group stored = delta.group(key);
-        DeletedRuns.Retired retired = runs.retiring(key, stored);
+        RunRetention.Retired retired = runs.retiring(key, stored);
         if (retired != null && retired.group().pushSequence() <= result.id()) {
             addToTrash(retired.group(), retired.remains());
             if (stored != null) {

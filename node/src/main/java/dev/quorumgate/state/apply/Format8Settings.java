@@ -5,8 +5,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.runs.JobRunCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
     /** The settings apply to the whole job, so they could silence the alerts of another team. */
     private boolean mayPushToAll() {
         List<GroupingKey> keys = new ArrayList<>();
-        if (!caller.rights().mayAll(Right.PUSH)) {
+        if (!caller.rights().mayAll(Permission.PUSH)) {
             entry.history().ledgers().of(key.job()).description().ifPresent(known -> keys.add(known.key()));
             entry.groups()
                     .byKey()
@@ -27,7 +27,7 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
                             (each, group) ->
                                     each.job().equals(key.job()) && keys.add(each) && keys.size() < GROUPS_CHECKED_MAX);
         }
-        return keys.stream().allMatch(each -> caller.rights().may(Right.PUSH, each));
+        return keys.stream().allMatch(each -> caller.rights().may(Permission.PUSH, each));
     }
 
     /** Stores the settings of the ping, or returns why it cannot. */
@@ -39,8 +39,8 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
                 return Optional.of(
                         "the job has groups to which this user may not push; use a job of your own, or ask for a rule");
             }
-            Optional<Ledger.Description> description = Optional.of(
-                            new Ledger.Description(next, key, ping.source(), entry.timeNanos()))
+            Optional<JobRunCounters.Description> description = Optional.of(
+                            new JobRunCounters.Description(next, key, ping.source(), entry.timeNanos()))
                     .filter(any -> !next.equals(JobSettings.NONE));
             if (!description.map(entry.history().ledgers()::hasRoomFor).orElse(true)) {
                 return Optional.of(

@@ -14,7 +14,7 @@ import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,11 +43,11 @@ final class KeyRepair {
     }
 
     /** Returns the view to which this entry is applied. */
-    static Groups ifNeeded(Groups view, Batch batch) {
+    static StateView ifNeeded(StateView view, Batch batch) {
         return EntryFormat.of(view, batch).repairs(view) ? new KeyRepair(new EntryContext(view, batch)).run() : view;
     }
 
-    private Groups run() {
+    private StateView run() {
         delta.byKey().forEachEntry((key, group) -> {
             if (key.labels().stream().anyMatch(Totals::mayBeLacking)) {
                 group.familyNames().forEach(name -> repair(key, name));

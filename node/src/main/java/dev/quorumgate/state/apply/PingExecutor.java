@@ -11,12 +11,12 @@ import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;
-import dev.quorumgate.state.runs.Runs;
-import dev.quorumgate.state.runs.StatedSettings;
+import dev.quorumgate.state.runs.RunHistory;
+import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
@@ -56,9 +56,9 @@ final class PingExecutor {
                 .runs(entry.history().runsOf(present))
                 .pace(entry.history().paceOf(present))
                 .build();
-        Pings pings = old.runs().pings();
+        PingHistory pings = old.runs().pings();
         String host = entry.format().keepsHosts() ? ping.host() : "";
-        Pings.Start start = new Pings.Start(entry.timeNanos(), ping.runId(), host);
+        PingHistory.Start start = new PingHistory.Start(entry.timeNanos(), ping.runId(), host);
         Run end = ping.signal() == Command.Signal.FAIL
                 ? new Run(Run.Kind.FAILED, entry.timeNanos(), 0, ping.runId(), 1, "", ping.source())
                 : new Run(Run.Kind.EXITED, entry.timeNanos(), 0, ping.runId(), ping.exitCode(), "", ping.source());
@@ -70,7 +70,7 @@ final class PingExecutor {
                         && pings.reusesId(end, ping.signal().isEnd()))) {
             return Outcome.ACCEPTED;
         }
-        Runs runs = switch (ping.signal()) {
+        RunHistory runs = switch (ping.signal()) {
             case START -> {
                 values.put(RunFamilies.START, TimeFamilies.seconds(entry.timeNanos()));
                 yield old.runs().with(pings.releasing(start.id()).started(start).logged(ping.output()));
@@ -92,11 +92,11 @@ final class PingExecutor {
     }
 
     /** Stores the run and the settings. */
-    private Outcome record(Group stored, Runs runs, @Nullable Refusal refusal) {
+    private Outcome record(Group stored, RunHistory runs, @Nullable Refusal refusal) {
         JobSettings sent = entry.format().keepsSettingsInGroups()
                 ? ping.settings()
                 : ping.settings().withRunLabels(Optional.empty());
-        Runs next = runs;
+        RunHistory next = runs;
         Optional<String> mistake = Optional.of(ping.mistake())
                 .filter(text -> !text.isEmpty() && entry.format().keepsLedgers());
         if (!sent.equals(JobSettings.NONE) && entry.format().keepsLedgers()) {
@@ -108,7 +108,7 @@ final class PingExecutor {
                         .or(() -> ofParser);
             } else if (mayPushToCheck(sent)) {
                 next = next.with(
-                        Optional.of(StatedSettings.after(runs.stated(), sent, ping.source(), entry.timeNanos())));
+                        Optional.of(PingSettings.after(runs.stated(), sent, ping.source(), entry.timeNanos())));
             } else {
                 mistake = Optional.of("run_labels would join groups to which this user may not push");
             }
@@ -129,14 +129,14 @@ final class PingExecutor {
     private boolean mayPushToCheck(JobSettings sent) {
         List<String> runLabels = sent.runLabels().orElse(List.of());
         return runLabels.isEmpty()
-                || caller.rights().selectors(Right.PUSH).stream()
+                || caller.rights().selectors(Permission.PUSH).stream()
                         .anyMatch(grant ->
                                 grant.matchers().stream().noneMatch(matcher -> runLabels.contains(matcher.name()))
                                         && delta.matching().matches(grant, ping.key()));
     }
 
-    private Runs ended(Runs runs, Run end) {
-        Pings pings = runs.pings().ended(end, ping.output());
+    private RunHistory ended(RunHistory runs, Run end) {
+        PingHistory pings = runs.pings().ended(end, ping.output());
         pings.last()
                 .flatMap(Run::duration)
                 .ifPresent(duration -> values.put(RunFamilies.DURATION, TimeFamilies.seconds(duration.toNanos())));
@@ -148,7 +148,7 @@ final class PingExecutor {
         return entry.runs().counted(key, runs.with(pings));
     }
 
-    private void write(Group old, Runs runs) {
+    private void write(Group old, RunHistory runs) {
         List<GroupFamily> written = new ArrayList<>();
         values.forEach((family, value) -> written.add(
                 new GroupFamily(family.of(key, value), caller.sequence(), entry.timeNanos(), delta.renewal())));

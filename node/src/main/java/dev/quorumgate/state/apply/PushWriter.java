@@ -15,7 +15,7 @@ import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.PushTransaction;
 import dev.quorumgate.state.entry.Totals;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class PushWriter {
             if (!changed.isEmpty()) {
                 entry.work().beginFurtherGroup();
             }
-            SharedNames names = new SharedNames(entry, sequence);
+            DistributionTypeReconciler names = new DistributionTypeReconciler(entry, sequence);
             Refusal refusal = write(push.imported().isEmpty() ? names.fit(push) : push, aggregation, sequence);
             if (refusal == null && !names.warnings().isEmpty()) {
                 hint = hint.or(() ->
@@ -80,7 +80,7 @@ final class PushWriter {
             return refusal;
         } catch (NotAddableException e) {
             return Refusal.because(e);
-        } catch (EntryWork.ExceededException e) {
+        } catch (EntryWorkMeter.ExceededException e) {
             return Refusal.because(e, entry.work());
         }
     }

@@ -11,7 +11,7 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Backlog;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +82,7 @@ final class RulesExecutor {
 
     private static Optional<GroupingKey> count(
             GroupsDelta delta, GroupSelector selector, GroupingKey from, List<ActiveRules.Usage> usage, int rule) {
-        return new GroupScan(delta, EntryWork.SLICE_STEPS)
+        return new GroupScan(delta, EntryWorkMeter.SLICE_STEPS)
                 .run(
                         selector,
                         from,

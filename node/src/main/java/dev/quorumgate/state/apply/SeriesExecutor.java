@@ -15,12 +15,12 @@ import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
-import dev.quorumgate.state.exports.LevelRecount;
+import dev.quorumgate.state.exports.GaugeSumRecount;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
@@ -59,7 +59,7 @@ final class SeriesExecutor {
     Outcome apply(Command.ChangeSeries command) {
         long id = command.deletion().orElse(caller.sequence());
         int done = 0;
-        for (; done < command.series().size() && !entry.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
+        for (; done < command.series().size() && !entry.work().hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
             MetricFamily chosen = command.series().get(done);
             GroupFamily stored = delta.family(key, chosen.name());
             Refusal refusal = stored == null ? null : change(command.action(), stored, chosen);
@@ -98,7 +98,7 @@ final class SeriesExecutor {
                 if (stored.metadata().type() == MetricType.GAUGE) {
                     delta.write(
                             group(),
-                            List.of(new LevelRecount(entry, key).of(stored, chosen)),
+                            List.of(new GaugeSumRecount(entry, key).of(stored, chosen)),
                             List.of(),
                             caller.sequence());
                 }
@@ -178,7 +178,7 @@ final class SeriesExecutor {
                 .orElse(family));
         Group part = group().toBuilder()
                 .failure(Group.Failure.NEVER)
-                .runs(Runs.NONE)
+                .runs(RunHistory.NONE)
                 .families(families.with(List.copyOf(deleted.values()), List.of()))
                 .build();
         boolean fits = entry.trash().addSeries(new DeletedGroup(part, id, entry.timeNanos()));

@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.delta.EntryFormat;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Sender;
@@ -16,11 +16,11 @@ import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.ExpiryClock;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.ImportedKeys;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ import java.util.Optional;
  * For one thread, and for one use.
  */
 public final class ViewBuilder {
-    private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, EntryFormat.UNBOUNDED);
+    private final GroupsDelta delta = new GroupsDelta(StateView.EMPTY, EntryFormat.UNBOUNDED);
     private History history = History.EMPTY;
     private long latestSequence;
     private long latestNanos;
@@ -39,12 +39,12 @@ public final class ViewBuilder {
     public record HeldType(MetricType type, long since) {}
 
     public void name(String name, Optional<String> help, Optional<String> unit, List<HeldType> types) {
-        List<SharedFamily.Holders> holders = new ArrayList<>();
+        List<FamilyIndexEntry.Holders> holders = new ArrayList<>();
         for (HeldType each : types) {
             latestSequence = Math.max(latestSequence, each.since);
-            holders.add(SharedFamily.Holders.none(each.type, each.since));
+            holders.add(FamilyIndexEntry.Holders.none(each.type, each.since));
         }
-        delta.names().restoreName(SharedFamily.restored(name, help, unit, holders));
+        delta.names().restoreName(FamilyIndexEntry.restored(name, help, unit, holders));
     }
 
     /** Adds a group with these families, which are sorted by name, in place of its own. */
@@ -119,7 +119,7 @@ public final class ViewBuilder {
         history = history.with(history.senders().withMarks(number, page));
     }
 
-    public void ledger(String job, Ledger ledger) {
+    public void ledger(String job, JobRunCounters ledger) {
         history = history.with(history.ledgers().with(job, ledger));
     }
 
@@ -134,13 +134,13 @@ public final class ViewBuilder {
     /**
      * Returns the view, if it is the one that was stored.
      *
-     * @param storedFormat see {@link Groups#storedFormat}
+     * @param storedFormat see {@link StateView#storedFormat}
      * @throws IllegalStateException if records are missing, superfluous or changed; the message names them if possible
      */
-    public Groups finish(Groups.Position stored, int storedFormat) {
-        for (Leaf<String, SharedFamily> leaf : delta.names().byName()) {
+    public StateView finish(StateView.Position stored, int storedFormat) {
+        for (Leaf<String, FamilyIndexEntry> leaf : delta.names().byName()) {
             for (int i = 0; i < leaf.size(); i++) {
-                for (SharedFamily.Holders holders : leaf.value(i).holders()) {
+                for (FamilyIndexEntry.Holders holders : leaf.value(i).holders()) {
                     if (holders.byKey().isEmpty()) {
                         throw new IllegalStateException("no group holds '" + leaf.key(i) + "' as "
                                 + holders.type().word() + " although its record says so");
@@ -148,7 +148,7 @@ public final class ViewBuilder {
                 }
             }
         }
-        Groups view = unchecked(stored, storedFormat);
+        StateView view = unchecked(stored, storedFormat);
         if (view.position().stateHash() != stored.stateHash()) {
             throw new IllegalStateException("the records have the hash "
                     + Long.toHexString(view.position().stateHash()) + ", written was "
@@ -162,7 +162,7 @@ public final class ViewBuilder {
     }
 
     /** Returns the view with the hash that its records have, whatever was stored. */
-    public Groups unchecked(Groups.Position stored, int storedFormat) {
+    public StateView unchecked(StateView.Position stored, int storedFormat) {
         return delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history, storedFormat);
     }
 }

@@ -5,8 +5,8 @@ import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.PointPlace;
-import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.DataPointKey;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rules;
@@ -65,7 +65,7 @@ public sealed interface Command {
         R keyedPush(KeyedPush keyed);
     }
 
-    /** A command for any number of items, which {@code CommandSteps} sends in parts. */
+    /** A command for any number of items, which {@code MultiEntryCommandRunner} sends in parts. */
     sealed interface InParts extends Command {
         int itemCount();
 
@@ -108,7 +108,7 @@ public sealed interface Command {
             long failedAtNanos,
             boolean undoesDeletion,
             boolean addsToTotals,
-            Optional<SavedGroup> saved) {
+            Optional<GroupBackupState> saved) {
         public Times(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion, boolean addsToTotals) {
             this(pushedAtNanos, failedAtNanos, undoesDeletion, addsToTotals, Optional.empty());
         }
@@ -306,8 +306,8 @@ public sealed interface Command {
     record Points(
             MetricFamily family,
             ExportedFamily.Temporality temporality,
-            List<PointStream> streams,
-            List<PointPlace> places) {
+            List<StreamIds> streams,
+            List<DataPointKey> places) {
         public Points {
             if (streams.size() != (temporality == ExportedFamily.Temporality.CUMULATIVE ? family.metricCount() : 0)) {
                 throw new IllegalArgumentException(streams.size() + " streams for " + family);
@@ -434,7 +434,7 @@ public sealed interface Command {
     }
 
     /**
-     * Changes those of these series that a group has. The proposer has chosen them in a view, with {@code SeriesChoice}.
+     * Changes those of these series that a group has. The proposer has chosen them in a view, with {@code SeriesChangeBuilder}.
      *
      * @param series each has a name, and labels without values; one without metrics stands for the whole family
      * @param deletion the deletion that this continues

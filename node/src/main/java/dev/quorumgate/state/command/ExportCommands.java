@@ -4,8 +4,8 @@ import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.PointPlace;
-import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.DataPointKey;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.RefusedPoints;
@@ -52,7 +52,7 @@ public final class ExportCommands {
         long points =
                 families.stream().mapToLong(family -> family.points().size()).sum();
         try {
-            PushSize.checkSeries(points, rules.push());
+            PushSizeCheck.checkSeries(points, rules.push());
         } catch (LimitExceededException e) {
             return new Parts(List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
         }
@@ -67,7 +67,7 @@ public final class ExportCommands {
         checks.checkNames(family.metadata(), other -> null);
         return checks.takeMistakes().isPresent()
                         || TimeFamilies.reserves(family.metadata().name())
-                ? new ExportedFamily(FreeNames.renamed(family.metadata()), family.temporality(), family.points())
+                ? new ExportedFamily(ReservedNameRewriter.renamed(family.metadata()), family.temporality(), family.points())
                 : family;
     }
 
@@ -78,9 +78,9 @@ public final class ExportCommands {
         for (ExportedFamily.Point point : family.points()) {
             PushedFamily alone = new PushedFamily(family.metadata(), List.of(point.metric()));
             try {
-                PushSize.check(key, List.of(alone), rules.push());
+                PushSizeCheck.check(key, List.of(alone), rules.push());
                 PushedMetric labelled =
-                        checks.labelled(alone, FreeNames.withFreeLabels(point.metric(), alone.type(), key));
+                        checks.labelled(alone, ReservedNameRewriter.withFreeLabels(point.metric(), alone.type(), key));
                 if (family.temporality() == ExportedFamily.Temporality.CURRENT
                         && warnings.isEmpty()
                         && !levels.add(List.<Object>of(
@@ -107,8 +107,8 @@ public final class ExportCommands {
                 bytesLeft = PART_VALUE_BYTES_MAX;
             }
             MetricFamily.Builder metrics = new MetricFamily.Builder();
-            List<PointStream> streams = new ArrayList<>();
-            List<PointPlace> places = new ArrayList<>();
+            List<StreamIds> streams = new ArrayList<>();
+            List<DataPointKey> places = new ArrayList<>();
             for (; next < sorted.size() && pointsLeft > 0 && bytesLeft > 0; next++, pointsLeft--) {
                 PushedMetric metric = sorted.get(next).metric();
                 metrics.add(metric.labels(), metric.value());

@@ -112,7 +112,7 @@ public sealed interface Outcome {
     /** The command had no effect, because its proposer has used other rules than the present ones. */
     record Outdated() implements Outcome {}
 
-    /** A command with series was refused after some of its steps. Only {@code CommandSteps} returns it, so the log has no form of it. */
+    /** A command with series was refused after some of its steps. Only {@code MultiEntryCommandRunner} returns it, so the log has no form of it. */
     record Stopped(SeriesChanged soFar, Rejected refusal) implements Outcome {}
 
     /** The batch was sent again so late that it is unknown whether it was applied before. It was not applied now. */
@@ -122,7 +122,7 @@ public sealed interface Outcome {
     record Deferred() implements Outcome {}
 
     /**
-     * The command has begun, and needs further entries. {@code CommandSteps} appends them.
+     * The command has begun, and needs further entries. {@code MultiEntryCommandRunner} appends them.
      *
      * @param id identifies the command in these
      * @param keysDone number of its {@linkplain Command.InParts items} that it is done with, if it has any

@@ -35,7 +35,7 @@ public final class PushCommands {
     private final Command.Scope scope;
     private final PushRules rules;
     private final String source;
-    private Reasons mistakes = new Reasons();
+    private RefusalMessageBuilder mistakes = new RefusalMessageBuilder();
     private final MetricFamily.Builder canonical = new MetricFamily.Builder();
 
     /** The stored labels of a metric that was pushed without any. */
@@ -67,7 +67,7 @@ public final class PushCommands {
 
     /** Checks the labels of a group by the limits for pushes. */
     public static void checkKey(GroupingKey key, PushRules rules) throws LimitExceededException {
-        PushSize.check(key, List.of(), rules.push());
+        PushSizeCheck.check(key, List.of(), rules.push());
     }
 
     /** Returns the checks for the points of an export, which are refused one by one. */
@@ -81,7 +81,7 @@ public final class PushCommands {
             return Optional.empty();
         }
         String text = mistakes.text();
-        mistakes = new Reasons();
+        mistakes = new RefusalMessageBuilder();
         return Optional.of(text);
     }
 
@@ -93,7 +93,7 @@ public final class PushCommands {
     }
 
     private Command command(List<PushedFamily> pushed) throws LimitExceededException {
-        PushSize.check(key, pushed, rules.push());
+        PushSizeCheck.check(key, pushed, rules.push());
         for (PushedFamily family : pushed) {
             for (PushedMetric metric : family.metrics()) {
                 if (metric.timestamp().isPresent()) {

@@ -3,7 +3,7 @@ package dev.quorumgate.state.command;
 import dev.quorumgate.metrics.model.MetricFamily;
 
 /**
- * The steps of {@code EntryWork} that a command may use in addition, because it is large itself. The numbers belong to the format of the log.
+ * The steps of {@code EntryWorkMeter} that a command may use in addition, because it is large itself. The numbers belong to the format of the log.
  *
  * @param perFurtherGroup for each group of a request but the first
  * @param rulesPerFurtherGroup the same, only for matching the rules, whose patterns the client cannot choose

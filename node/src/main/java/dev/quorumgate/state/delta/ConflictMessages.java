@@ -10,7 +10,7 @@ import dev.quorumgate.state.command.NameClashes;
 import dev.quorumgate.state.command.TypeConflictMessage;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.SeriesFinder;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import java.util.Optional;
 final class ConflictMessages {
     private final GroupsDelta groups;
     private final boolean untypedFits;
-    private final SortedTree<String, SharedFamily> byName;
+    private final SortedTree<String, FamilyIndexEntry> byName;
     private final DuplicateSearch duplicates;
 
     ConflictMessages(GroupsDelta groups) {
@@ -43,7 +43,7 @@ final class ConflictMessages {
                         + "\" conflicts with another metric of this push, or with a stored one");
     }
 
-    private Optional<String> cause(SharedFamily named, GroupingKey key, MetricFamily family) {
+    private Optional<String> cause(FamilyIndexEntry named, GroupingKey key, MetricFamily family) {
         GroupFamily held = groups.held(key, family.name());
         MetricType first = named.holders().get(0).type();
         boolean isOfRightType = untypedFits ? named.exposes(family.type()) : first == family.type();
@@ -59,7 +59,7 @@ final class ConflictMessages {
     }
 
     /** Returns the groups that have the name with another type, preferably with one that contradicts. */
-    private Optional<SharedFamily.Holders> contradicting(SharedFamily named, MetricType type) {
+    private Optional<FamilyIndexEntry.Holders> contradicting(FamilyIndexEntry named, MetricType type) {
         return named.holders().stream()
                 .filter(each -> each.type() != type)
                 .min(Comparator.comparing(each -> untypedFits && each.type().fits(type)));
@@ -70,7 +70,7 @@ final class ConflictMessages {
         return collectedBefore(groups.held(key, name), other);
     }
 
-    private Optional<String> sharedSeries(SharedFamily named, GroupingKey key, GroupFamily held) {
+    private Optional<String> sharedSeries(FamilyIndexEntry named, GroupingKey key, GroupFamily held) {
         for (GroupingKey duplicate : duplicates.ofSameType(named, key, held, false)) {
             GroupFamily other = groups.held(duplicate, named.name());
             if (other.heldSince() < held.heldSince()) {
@@ -87,9 +87,9 @@ final class ConflictMessages {
                 + " holds this series";
     }
 
-    private Optional<String> collision(SharedFamily named) {
-        return StoredClashes.of(named, byName).stream()
-                .filter(other -> StoredClashes.precedes(other, named))
+    private Optional<String> collision(FamilyIndexEntry named) {
+        return NameClashResolver.of(named, byName).stream()
+                .filter(other -> NameClashResolver.precedes(other, named))
                 .findFirst()
                 .map(other -> NameClashes.describe(named.name(), named.type(), other.name(), other.type())
                         + " in group " + other.exposed().get(0).byKey().firstKey());

@@ -3,18 +3,18 @@ package dev.quorumgate.state.delta;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.PackedFamilies;
 import dev.quorumgate.state.view.SeriesFinder;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Finds the other groups that have a series of a given family. The cost depends on that family, not on the size of the store.
  *
- * <p>There are two exact ways, and neither needs an index of series. {@link CandidateLookUp} is expensive if the series contain many kinds of
+ * <p>There are two exact ways, and neither needs an index of series. {@link DuplicateCandidateFinder} is expensive if the series contain many kinds of
  * grouping keys. A scan of the groups of the job is expensive if there are many. Both run in turn until one is complete.
  */
 final class DuplicateSeries extends DuplicateSearch {
@@ -27,22 +27,22 @@ final class DuplicateSeries extends DuplicateSearch {
     private static final long ONLY_SCANNED_MAX = 4;
 
     private final GroupsDelta groups;
-    private final EntryWork work;
+    private final EntryWorkMeter work;
 
-    DuplicateSeries(GroupsDelta groups, EntryWork work) {
+    DuplicateSeries(GroupsDelta groups, EntryWorkMeter work) {
         this.groups = groups;
         this.work = work;
     }
 
     /** Only unchecked pushes store a series twice. */
     @Override
-    boolean isNeededToRemoveFrom(SharedFamily named) {
+    boolean isNeededToRemoveFrom(FamilyIndexEntry named) {
         return named.hasDuplicateSeries();
     }
 
     @Override
     boolean isExceeded() {
-        return false; // EntryWork throws instead
+        return false; // EntryWorkMeter throws instead
     }
 
     @Override
@@ -55,13 +55,13 @@ final class DuplicateSeries extends DuplicateSearch {
         return new Search(holders, key, held, isLimited).run();
     }
 
-    /** Returns the work to get a family from its group, in the bytes of {@link EntryWork}. Only a small one has to be unpacked. */
+    /** Returns the work to get a family from its group, in the bytes of {@link EntryWorkMeter}. Only a small one has to be unpacked. */
     static long workToRead(GroupFamily family) {
         long bytes = family.byteCount();
-        return READ_STEPS * EntryWork.STEP_BYTES + (bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes);
+        return READ_STEPS * EntryWorkMeter.STEP_BYTES + (bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes);
     }
 
-    /** One search. Its work is in the bytes of {@link EntryWork}. */
+    /** One search. Its work is in the bytes of {@link EntryWorkMeter}. */
     private final class Search {
         private final SortedTree<GroupingKey, Integer> holders;
         private final GroupingKey key;
@@ -69,7 +69,7 @@ final class DuplicateSeries extends DuplicateSearch {
         private final boolean isLimited;
         private final long headStart;
         private final boolean isOnlyScanned;
-        private final CandidateLookUp lookUp;
+        private final DuplicateCandidateFinder lookUp;
         private final List<GroupingKey> scannedDuplicates = new ArrayList<>();
         private long scanWork;
 
@@ -81,11 +81,11 @@ final class DuplicateSeries extends DuplicateSearch {
             // A removal has no limit to be excused from, and its group may be far larger than one push.
             this.headStart = isLimited ? HEAD_START_PER_BYTE * held.byteCount() : 0;
             this.isOnlyScanned = (long) holders.size() * held.metricCount() <= ONLY_SCANNED_MAX;
-            this.lookUp = new CandidateLookUp(groups, holders, key, held);
+            this.lookUp = new DuplicateCandidateFinder(groups, holders, key, held);
         }
 
         List<GroupingKey> run() {
-            work.spendExcused(EntryWork.Kind.COMPARISONS, READ_STEPS, 0);
+            work.spendExcused(EntryWorkMeter.Kind.COMPARISONS, READ_STEPS, 0);
             String job = key.job();
             holders.visitFrom(
                     GroupingKey.ofJob(job), (other, duplicates) -> other.job().equals(job) && visit(other));
@@ -128,9 +128,9 @@ final class DuplicateSeries extends DuplicateSearch {
 
         private void spend(long bytes, boolean canFail) {
             if (canFail) {
-                work.spend(EntryWork.Kind.COMPARISONS, 0, bytes);
+                work.spend(EntryWorkMeter.Kind.COMPARISONS, 0, bytes);
             } else {
-                work.spendExcused(EntryWork.Kind.COMPARISONS, 0, bytes);
+                work.spendExcused(EntryWorkMeter.Kind.COMPARISONS, 0, bytes);
             }
         }
     }

@@ -4,8 +4,8 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.WorkAllowance;
 import dev.quorumgate.state.runs.PushHistory;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.StateView;
 
 /**
  * The rules by which one log entry is applied. Each method names one thing that a {@link LogFormat} has changed, and says what older entries do.
@@ -29,7 +29,7 @@ public final class EntryFormat {
     }
 
     /** A new leader may give an entry a lower format than the view has. The three conditions differ in whether that turns a rule off again. */
-    public static EntryFormat of(Groups view, Batch batch) {
+    public static EntryFormat of(StateView view, Batch batch) {
         return new EntryFormat(
                 Math.max(batch.format(), view.format()),
                 batch.format() >= LogFormat.IMPORTS,
@@ -46,7 +46,7 @@ public final class EntryFormat {
         return keepsHistory;
     }
 
-    /** Whether {@link EntryWork} has limits. Older entries only count their work, and keep no backlog. */
+    /** Whether {@link EntryWorkMeter} has limits. Older entries only count their work, and keep no backlog. */
     public boolean boundsWork() {
         return number >= LogFormat.BOUNDED_WORK;
     }
@@ -121,7 +121,7 @@ public final class EntryFormat {
     }
 
     /** Whether this is the first entry that {@linkplain #fitsKeysToSeries fits keys to series}, and has to repair this view. */
-    public boolean repairs(Groups view) {
+    public boolean repairs(StateView view) {
         return fitsKeysToSeries() && view.format() < LogFormat.FITTING_KEYS;
     }
 
@@ -240,7 +240,7 @@ public final class EntryFormat {
         return number >= LogFormat.RECENT_SUMS;
     }
 
-    /** Returns the {@link Groups#storedFormat} after the entry. */
+    /** Returns the {@link StateView#storedFormat} after the entry. */
     public int stored() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;
     }

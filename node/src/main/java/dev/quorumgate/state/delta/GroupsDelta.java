@@ -7,17 +7,17 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.runs.Runs;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.runs.RunHistory;
+import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Backlog;
-import dev.quorumgate.state.view.ContainedSets;
-import dev.quorumgate.state.view.CountedMatching;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.LabelSubsetCache;
+import dev.quorumgate.state.view.MeteredSelectorMatcher;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.LabelNameSets;
 import dev.quorumgate.state.view.RecentPushers;
@@ -40,9 +40,9 @@ public final class GroupsDelta {
     private static final long RUNS_HASHED = 4;
 
     private final EntryFormat format;
-    private final EntryWork work;
-    private final Matching matching;
-    private final ContainedSets containedSets = new ContainedSets(this::labelNameSets);
+    private final EntryWorkMeter work;
+    private final SelectorMatcher matching;
+    private final LabelSubsetCache containedSets = new LabelSubsetCache(this::labelNameSets);
     private final NameIndexDelta names;
     private SortedTree<GroupingKey, Group> byKey;
     private LabelNameSets labelNameSets;
@@ -67,10 +67,10 @@ public final class GroupsDelta {
             ActiveRules rules,
             Backlog backlog) {}
 
-    public GroupsDelta(Groups base, EntryFormat format) {
+    public GroupsDelta(StateView base, EntryFormat format) {
         this.format = format;
-        this.work = new EntryWork(format.boundsWork(), format.workAllowance());
-        this.matching = new CountedMatching(work);
+        this.work = new EntryWorkMeter(format.boundsWork(), format.workAllowance());
+        this.matching = new MeteredSelectorMatcher(work);
         this.backlog = format.boundsWork() && !base.backlog().isKept() ? Backlog.EMPTY : base.backlog();
         this.byKey = base.byKey();
         this.labelNameSets = base.labelNameSets();
@@ -88,15 +88,15 @@ public final class GroupsDelta {
         return format;
     }
 
-    public EntryWork work() {
+    public EntryWorkMeter work() {
         return work;
     }
 
-    public Matching matching() {
+    public SelectorMatcher matching() {
         return matching;
     }
 
-    ContainedSets containedSets() {
+    LabelSubsetCache containedSets() {
         return containedSets;
     }
 
@@ -209,10 +209,10 @@ public final class GroupsDelta {
         return slot;
     }
 
-    public Groups view(long appliedIndex, long sequence, long timeNanos, History history, int storedFormat) {
+    public StateView view(long appliedIndex, long sequence, long timeNanos, History history, int storedFormat) {
         long hash = stateHash + names.hashChange() + history.hash() + rules.hash() + backlog.hash() + storedFormat;
-        return new Groups(
-                new Groups.Position(appliedIndex, sequence, timeNanos, hash),
+        return new StateView(
+                new StateView.Position(appliedIndex, sequence, timeNanos, hash),
                 seriesCount,
                 byKey,
                 names.byName(),
@@ -310,7 +310,7 @@ public final class GroupsDelta {
     }
 
     /** Replaces the runs of a stored group. */
-    public void setRuns(Group group, Runs runs) {
+    public void setRuns(Group group, RunHistory runs) {
         if (!runs.equals(group.runs())) {
             putGroup(group.toBuilder().runs(runs).build());
         }
@@ -409,10 +409,10 @@ public final class GroupsDelta {
 
     /** Removes everything, at no cost: the empty trees exist already, and the hash of nothing is 0. */
     public void clear() {
-        byKey = Groups.EMPTY.byKey();
+        byKey = StateView.EMPTY.byKey();
         names.clear();
-        labelNameSets = Groups.EMPTY.labelNameSets();
-        stateHash = Groups.EMPTY.position().stateHash();
+        labelNameSets = StateView.EMPTY.labelNameSets();
+        stateHash = StateView.EMPTY.position().stateHash();
         seriesCount = 0;
         rules = rules.with(ActiveRules.noUsage(rules.document()));
     }

@@ -5,23 +5,23 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.runs.Ledger;
-import dev.quorumgate.state.runs.Ledgers;
-import dev.quorumgate.state.runs.Pace;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.JobRunCounterTable;
+import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.GoneGroups;
+import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.GroupTombstones;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.ImportedKeys;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** The next {@link History} while a batch is applied. For one thread. */
 public final class HistoryDelta {
     /** The work of an entry for each table whose rows are too old or too many. Later entries drop the rest; what is too old counts as gone meanwhile. */
-    private static final long AGED_STEPS_MAX = EntryWork.SLICE_STEPS / 8;
+    private static final long AGED_STEPS_MAX = EntryWorkMeter.SLICE_STEPS / 8;
 
     private static final long KEY_STEPS = 15;
     private static final long JOB_STEPS = 10;
@@ -49,9 +49,9 @@ public final class HistoryDelta {
     /** That many small groups make room for the largest one. */
     private static final int GONE_DROPPED_MAX = 50;
 
-    private final Groups before;
+    private final StateView before;
     private final GroupsDelta groups;
-    private final EntryWork work;
+    private final EntryWorkMeter work;
     private final EntryFormat format;
     private final TableQuota quota;
     private final long timeNanos;
@@ -64,7 +64,7 @@ public final class HistoryDelta {
     private History history;
 
     public HistoryDelta(
-            Groups before, GroupsDelta groups, OptionalLong trashBytesMax, TableQuota quota, long timeNanos) {
+            StateView before, GroupsDelta groups, OptionalLong trashBytesMax, TableQuota quota, long timeNanos) {
         this.before = before;
         this.history = before.history();
         this.groups = groups;
@@ -156,17 +156,17 @@ public final class HistoryDelta {
                 .byJob()
                 .forEachEntry((job, ledger) -> ledger.description().ifPresent(any -> shrunkJobs.add(job)));
         history.gone().byKey().forEachEntry((key, group) -> noteEndOfSchedule(group));
-        history = history.with(RefusedGroups.EMPTY).with(GoneGroups.EMPTY).with(Ledgers.EMPTY);
+        history = history.with(RefusedGroups.EMPTY).with(GroupTombstones.EMPTY).with(JobRunCounterTable.EMPTY);
     }
 
-    public Ledgers ledgers() {
+    public JobRunCounterTable ledgers() {
         return history.ledgers();
     }
 
     /** Changes the ledger of a job, if the format has ledgers. */
-    public void changeLedger(String job, UnaryOperator<Ledger> change) {
+    public void changeLedger(String job, UnaryOperator<JobRunCounters> change) {
         if (format.keepsLedgers()) {
-            Ledger old = history.ledgers().of(job);
+            JobRunCounters old = history.ledgers().of(job);
             work.spendExcused(JOB_STEPS + old.open().size() / 2, job.length());
             history = history.with(history.ledgers().with(job, change.apply(old.at(timeNanos))));
         }
@@ -177,7 +177,7 @@ public final class HistoryDelta {
         GroupingKey key = group.key();
         if (format.keepsAllGoneGroups()) {
             work.spendExcused(GONE_STEPS, 4 * group.runs().bytes());
-            Pace pace = group.lastRunNanos() == 0 ? paceOf(group) : group.pace();
+            RunIntervals pace = group.lastRunNanos() == 0 ? paceOf(group) : group.pace();
             history = history.with(history.gone()
                     .withRunsOf(group.toBuilder().runs(runsOf(group)).pace(pace).build()));
             for (int i = 0; i < GONE_DROPPED_MAX; i++) {
@@ -196,11 +196,11 @@ public final class HistoryDelta {
                                 .first(key, Rule::timing, groups.matching())
                                 .isPresent())) {
             work.spendExcused(GONE_STEPS, 4 * group.runs().bytes());
-            history = history.with(Format8GoneGroups.admitting(history.gone(), group));
+            history = history.with(Format8GroupTombstones.admitting(history.gone(), group));
         }
     }
 
-    public GoneGroups gone() {
+    public GroupTombstones gone() {
         return history.gone();
     }
 
@@ -213,7 +213,7 @@ public final class HistoryDelta {
     }
 
     /** Returns the runs of a group, or those that it had before it expired. Its settings also outlast a deletion. */
-    public Runs runsOf(Group group) {
+    public RunHistory runsOf(Group group) {
         Group gone = gone(group.key());
         if (gone == null || group.runs().stated().isPresent()) {
             return group.runs();
@@ -224,11 +224,11 @@ public final class HistoryDelta {
     }
 
     /** Returns the pace of a group, or the one that it had before it was gone. */
-    public Pace paceOf(Group group) {
+    public RunIntervals paceOf(Group group) {
         if (!format.keepsPace()) {
-            return Pace.NONE;
+            return RunIntervals.NONE;
         }
-        Pace own = group.paceSoFar();
+        RunIntervals own = group.paceSoFar();
         Group gone = own.isEmpty() ? gone(group.key()) : null;
         return gone == null ? own : gone.paceSoFar();
     }
@@ -252,7 +252,7 @@ public final class HistoryDelta {
         List<Group> deletable = new ArrayList<>();
         for (Group gone : history.gone().ofJob(job)) {
             work.spendExcused(JOB_STEPS, 0);
-            if (client.may(Right.DELETE, gone.key())) {
+            if (client.may(Permission.DELETE, gone.key())) {
                 deletable.add(gone);
             }
         }
@@ -343,11 +343,11 @@ public final class HistoryDelta {
         for (String job : shrunkJobs) {
             if (!expectedJobs(groups.rules().document()).contains(job)
                     && !history.ledgers().of(job).settings().expectsRuns()
-                    && !Groups.hasJob(groups.byKey(), job)
-                    && !Groups.hasJob(history.trash().byKey(), job)
+                    && !StateView.hasJob(groups.byKey(), job)
+                    && !StateView.hasJob(history.trash().byKey(), job)
                     && history.gone().ofJob(job).stream()
                             .noneMatch(gone -> gone.runs().settings().expectsRuns())) {
-                history = history.withoutJob(job).with(history.ledgers().with(job, Ledger.EMPTY));
+                history = history.withoutJob(job).with(history.ledgers().with(job, JobRunCounters.EMPTY));
             }
         }
         return history;

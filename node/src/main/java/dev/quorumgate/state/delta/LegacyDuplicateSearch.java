@@ -8,11 +8,11 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
-import dev.quorumgate.state.view.ContainedSets;
+import dev.quorumgate.state.view.LabelSubsetCache;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.LabelNameSets;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.WorkBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,14 +43,14 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
 
     private final GroupsDelta groups;
     private final WorkBudget effort = new WorkBudget(WORK_MAX);
-    private final ContainedSets containedSets;
+    private final LabelSubsetCache containedSets;
 
     /** Encoding the labels of a time series takes much longer than comparing them, so a leaf keeps them. They depend on its keys alone. */
     private record TimeSeries(List<MetricFamily> families) {}
 
     LegacyDuplicateSearch(GroupsDelta groups) {
         this.groups = groups;
-        this.containedSets = new ContainedSets(groups::labelNameSets);
+        this.containedSets = new LabelSubsetCache(groups::labelNameSets);
     }
 
     @Override
@@ -60,7 +60,7 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
 
     /** What these searches remember changes the count of later ones. */
     @Override
-    boolean isNeededToRemoveFrom(SharedFamily named) {
+    boolean isNeededToRemoveFrom(FamilyIndexEntry named) {
         return true;
     }
 

@@ -9,8 +9,8 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class NameIndexDelta {
     private final GroupsDelta groups;
 
     private final boolean untypedFits;
-    private SortedTree<String, SharedFamily> byName;
+    private SortedTree<String, FamilyIndexEntry> byName;
     private long hashChange;
     private final DuplicateSearch usualSearch;
     private DuplicateSearch duplicates;
@@ -48,9 +48,9 @@ public final class NameIndexDelta {
     private record Duplicate(GroupingKey key, FamilyMetadata metadata) {}
 
     /** Everything that {@link #restore} restores. */
-    record Savepoint(SortedTree<String, SharedFamily> byName, long hashChange) {}
+    record Savepoint(SortedTree<String, FamilyIndexEntry> byName, long hashChange) {}
 
-    NameIndexDelta(GroupsDelta groups, SortedTree<String, SharedFamily> byName) {
+    NameIndexDelta(GroupsDelta groups, SortedTree<String, FamilyIndexEntry> byName) {
         this.groups = groups;
         this.byName = byName;
         this.untypedFits = groups.format().untypedFits();
@@ -58,7 +58,7 @@ public final class NameIndexDelta {
         this.duplicates = usualSearch;
     }
 
-    public SortedTree<String, SharedFamily> byName() {
+    public SortedTree<String, FamilyIndexEntry> byName() {
         return byName;
     }
 
@@ -94,7 +94,7 @@ public final class NameIndexDelta {
     }
 
     void clear() {
-        byName = Groups.EMPTY.byName();
+        byName = StateView.EMPTY.byName();
         hashChange = 0;
     }
 
@@ -109,8 +109,8 @@ public final class NameIndexDelta {
             return List.of();
         }
         return displaced.stream()
-                .filter(id -> Groups.isWithheld(byName, id.key, id.name)
-                        && !Groups.isWithheld(savepoint.byName, id.key, id.name))
+                .filter(id -> StateView.isWithheld(byName, id.key, id.name)
+                        && !StateView.isWithheld(savepoint.byName, id.key, id.name))
                 .distinct()
                 .toList();
     }
@@ -122,7 +122,7 @@ public final class NameIndexDelta {
 
     /** Returns whether the family of the group is exposed with this metadata. New values for its series then do not concern the index. */
     boolean exposes(GroupingKey key, FamilyMetadata metadata) {
-        SharedFamily named = named(metadata.name());
+        FamilyIndexEntry named = named(metadata.name());
         return named.isExposedAs(metadata) && named.earlierDuplicates(key) == 0;
     }
 
@@ -132,13 +132,13 @@ public final class NameIndexDelta {
         if (claims == null && exposes(key, next.metadata())) {
             return; // the usual push only has new values
         }
-        SharedFamily before = named(next.name());
-        SharedFamily after = before;
+        FamilyIndexEntry before = named(next.name());
+        FamilyIndexEntry after = before;
         if (claims != null) {
             after = claimed(
                     old == null ? before : relinquished(before, key, old, next), key, claims, untypedFits, sequence);
         }
-        SharedFamily put = putNamed(before, after.described(next.metadata()));
+        FamilyIndexEntry put = putNamed(before, after.described(next.metadata()));
         if (put.earlierDuplicates(key) > 0
                 || put.isWithheld()
                 || !isExposed(put, next.metadata().type())
@@ -165,7 +165,7 @@ public final class NameIndexDelta {
 
     /** Removes a family that the group had. */
     void remove(GroupingKey key, GroupFamily old) {
-        SharedFamily before = named(old.name());
+        FamilyIndexEntry before = named(old.name());
         putNamed(before, unclaimed(before, key, old).without(key, old.metadata().type()));
     }
 
@@ -173,7 +173,7 @@ public final class NameIndexDelta {
     void rename(GroupingKey from, GroupingKey to, FamilyMetadata family) {
         spendOnHolder(from);
         spendOnHolder(to);
-        SharedFamily before = named(family.name());
+        FamilyIndexEntry before = named(family.name());
         putNamed(
                 before,
                 before.with(to, family, before.earlierDuplicates(from), 0).without(from, family.type()));
@@ -181,7 +181,7 @@ public final class NameIndexDelta {
 
     /** Returns the other groups that have a series of this family, with its type or with one that fits. */
     public List<GroupingKey> duplicatesOf(GroupingKey key, GroupFamily held) {
-        SharedFamily named = named(held.name());
+        FamilyIndexEntry named = named(held.name());
         List<GroupingKey> found = new ArrayList<>(duplicates.ofSameType(named, key, held, false));
         found.addAll(duplicates.ofOtherTypes(named, key, held, false));
         return found;
@@ -189,9 +189,9 @@ public final class NameIndexDelta {
 
     /** Searches the duplicate series of a name again, as a node does when it loads its store. */
     public void recount(String name) {
-        SharedFamily before = named(name);
-        SharedFamily after = before.withoutGroups();
-        for (SharedFamily.Holders holders : before.holders()) {
+        FamilyIndexEntry before = named(name);
+        FamilyIndexEntry after = before.withoutGroups();
+        for (FamilyIndexEntry.Holders holders : before.holders()) {
             for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
                 for (int i = 0; i < leaf.size(); i++) {
                     after = claimed(after, leaf.key(i), groups.held(leaf.key(i), name), false, holders.since());
@@ -202,27 +202,27 @@ public final class NameIndexDelta {
     }
 
     /** Restores a stored name, before the groups that have it. */
-    public void restoreName(SharedFamily named) {
+    public void restoreName(FamilyIndexEntry named) {
         hashChange += named.hash();
         expose(named);
     }
 
     /** Restores a stored family. The name keeps its stored HELP text and unit. */
     void restoreFamily(GroupingKey key, GroupFamily held) {
-        SharedFamily before = named(held.name());
+        FamilyIndexEntry before = named(held.name());
         putNamed(before, claimed(before, key, held, false, held.heldSince()));
     }
 
     /** Returns the entry for this name, or an empty one if no group has it. */
-    private SharedFamily named(String name) {
-        TreePath<String, SharedFamily> slot = byName.slotNear(name, lastName);
+    private FamilyIndexEntry named(String name) {
+        TreePath<String, FamilyIndexEntry> slot = byName.slotNear(name, lastName);
         lastName = slot;
-        SharedFamily named = slot.value();
-        return named == null ? SharedFamily.empty(name) : named;
+        FamilyIndexEntry named = slot.value();
+        return named == null ? FamilyIndexEntry.empty(name) : named;
     }
 
     /** Applies the rules of the batch. */
-    private boolean isExposed(SharedFamily named, MetricType type) {
+    private boolean isExposed(FamilyIndexEntry named, MetricType type) {
         return untypedFits ? named.exposes(type) : named.holders().get(0).type() == type;
     }
 
@@ -231,8 +231,8 @@ public final class NameIndexDelta {
      *
      * @param limitsTwins whether the search for series with other types counts for the limit on comparisons
      */
-    private SharedFamily claimed(
-            SharedFamily named, GroupingKey key, GroupFamily held, boolean limitsTwins, long sequence) {
+    private FamilyIndexEntry claimed(
+            FamilyIndexEntry named, GroupingKey key, GroupFamily held, boolean limitsTwins, long sequence) {
         spendOnHolder(key);
         List<GroupingKey> found = duplicates.ofSameType(named, key, held, true);
         List<Duplicate> later = later(found, held);
@@ -243,7 +243,7 @@ public final class NameIndexDelta {
     }
 
     /** Removes the claims of {@code old} on its series. */
-    private SharedFamily unclaimed(SharedFamily named, GroupingKey key, GroupFamily old) {
+    private FamilyIndexEntry unclaimed(FamilyIndexEntry named, GroupingKey key, GroupFamily old) {
         spendOnHolder(key);
         if (!duplicates.isNeededToRemoveFrom(named)) {
             return named;
@@ -253,8 +253,8 @@ public final class NameIndexDelta {
     }
 
     /** Removes the claims of {@code old}, which {@code next} is about to replace if it has the same type. */
-    private SharedFamily relinquished(SharedFamily named, GroupingKey key, GroupFamily old, GroupFamily next) {
-        SharedFamily relinquished = unclaimed(named, key, old);
+    private FamilyIndexEntry relinquished(FamilyIndexEntry named, GroupingKey key, GroupFamily old, GroupFamily next) {
+        FamilyIndexEntry relinquished = unclaimed(named, key, old);
         MetricType type = old.metadata().type();
         return type == next.metadata().type() ? relinquished : relinquished.without(key, type);
     }
@@ -272,8 +272,8 @@ public final class NameIndexDelta {
     }
 
     /** Adds (+1) or removes (-1) an earlier duplicate for each of these groups. */
-    private SharedFamily countAsEarlier(SharedFamily named, List<Duplicate> later, int change) {
-        SharedFamily adjusted = named;
+    private FamilyIndexEntry countAsEarlier(FamilyIndexEntry named, List<Duplicate> later, int change) {
+        FamilyIndexEntry adjusted = named;
         for (Duplicate duplicate : later) {
             spendOnHolder(duplicate.key);
             adjusted = adjusted.with(
@@ -288,8 +288,8 @@ public final class NameIndexDelta {
      *
      * @return the family as it is in the view now
      */
-    private SharedFamily putNamed(SharedFamily before, SharedFamily after) {
-        SharedFamily put = after;
+    private FamilyIndexEntry putNamed(FamilyIndexEntry before, FamilyIndexEntry after) {
+        FamilyIndexEntry put = after;
         if (before.isExposedLike(after)) {
             byName = byName.slotNear(after.name(), lastName).with(after);
         } else {
@@ -312,25 +312,25 @@ public final class NameIndexDelta {
         groups.work().spendExcused(HOLDER_STEPS, key.encoded().length);
     }
 
-    private SharedFamily expose(SharedFamily named) {
-        SharedFamily exposed = named.withEarlierCollisions(earlierCollisions(named));
+    private FamilyIndexEntry expose(FamilyIndexEntry named) {
+        FamilyIndexEntry exposed = named.withEarlierCollisions(earlierCollisions(named));
         byName = byName.with(named.name(), exposed);
         collide(named, +1);
         return exposed;
     }
 
-    private int earlierCollisions(SharedFamily named) {
+    private int earlierCollisions(FamilyIndexEntry named) {
         int earlier = 0;
-        for (SharedFamily other : StoredClashes.of(named, byName)) {
-            earlier += StoredClashes.precedes(other, named) ? 1 : 0;
+        for (FamilyIndexEntry other : NameClashResolver.of(named, byName)) {
+            earlier += NameClashResolver.precedes(other, named) ? 1 : 0;
         }
         return earlier;
     }
 
     /** Updates the later names that collide with {@code named}: it is added (+1) or removed (-1). */
-    private void collide(SharedFamily named, int change) {
-        for (SharedFamily other : StoredClashes.of(named, byName)) {
-            if (StoredClashes.precedes(named, other)) {
+    private void collide(FamilyIndexEntry named, int change) {
+        for (FamilyIndexEntry other : NameClashResolver.of(named, byName)) {
+            if (NameClashResolver.precedes(named, other)) {
                 byName = byName.with(other.name(), other.withEarlierCollisions(other.earlierCollisions() + change));
             }
         }

@@ -3,9 +3,9 @@ package dev.quorumgate.state.delta;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.Reasons;
+import dev.quorumgate.state.command.RefusalMessageBuilder;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Refusal;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public final class PushCheck {
         try {
             changes.run();
             refusal = refusal(key);
-        } catch (EntryWork.ExceededException e) {
+        } catch (EntryWorkMeter.ExceededException e) {
             refusal = Refusal.because(e, delta.work());
         }
         if (refusal != null) {
@@ -53,7 +53,7 @@ public final class PushCheck {
     }
 
     private @Nullable Refusal conflicts(GroupingKey key) {
-        Reasons conflicts = new Reasons();
+        RefusalMessageBuilder conflicts = new RefusalMessageBuilder();
         ConflictMessages messages = new ConflictMessages(delta);
         for (MetricFamily family : delta.names().unexposed()) {
             conflicts.add(() -> messages.of(key, family));

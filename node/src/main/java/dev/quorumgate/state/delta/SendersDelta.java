@@ -1,13 +1,13 @@
 package dev.quorumgate.state.delta;
 
-import dev.quorumgate.metrics.model.PointStream;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.model.StreamIds;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,7 +22,7 @@ public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
-    private static final long COPIED_MARK_BYTES_PER_STEP = 8 * EntryWork.STEP_BYTES;
+    private static final long COPIED_MARK_BYTES_PER_STEP = 8 * EntryWorkMeter.STEP_BYTES;
 
     /** Notes start again at this size, because each export copies them. */
     private static final long NOTES_BYTES_MAX = 1 << 20;
@@ -31,7 +31,7 @@ public final class SendersDelta {
     private static final long EXTRA_FREED_BYTES = 16 << 10;
 
     private final HistoryDelta history;
-    private final EntryWork work;
+    private final EntryWorkMeter work;
     private final int share;
     private final long timeNanos;
     private final SortedMap<Long, Open> senders = new TreeMap<>();
@@ -64,7 +64,7 @@ public final class SendersDelta {
         }
     }
 
-    public SendersDelta(HistoryDelta history, EntryWork work, String job, long timeNanos) {
+    public SendersDelta(HistoryDelta history, EntryWorkMeter work, String job, long timeNanos) {
         this.history = history;
         this.work = work;
         this.share = Senders.shareOf(job);
@@ -77,17 +77,17 @@ public final class SendersDelta {
     }
 
     /** Returns the remembered value of a stream, and counts the work to compare it with one of this size. */
-    public @Nullable Metric latest(PointStream stream, int bytes) {
+    public @Nullable Metric latest(StreamIds stream, int bytes) {
         byte[] known = use(stream).get(stream.id());
         work.spend(
-                EntryWork.Kind.SENDERS,
+                EntryWorkMeter.Kind.SENDERS,
                 POINT_STEPS + (bytes + (known == null ? 0 : known.length)) / DECODED_BYTES_PER_STEP,
                 0);
-        return known == null ? null : Gains.decode(known);
+        return known == null ? null : CumulativeToDelta.decode(known);
     }
 
-    public void remember(PointStream stream, Metric value) {
-        use(stream).put(stream.id(), Gains.toRemember(value).toByteArray());
+    public void remember(StreamIds stream, Metric value) {
+        use(stream).put(stream.id(), CumulativeToDelta.toRemember(value).toByteArray());
     }
 
     /**
@@ -95,7 +95,7 @@ public final class SendersDelta {
      *
      * @param forgottenNanos the last export of its process before that was forgotten; 0 if it never was
      */
-    public boolean isLost(PointStream stream, Metric value, long forgottenNanos) {
+    public boolean isLost(StreamIds stream, Metric value, long forgottenNanos) {
         if (!use(stream).before.hasReturned() && stream.startNanos() > forgottenNanos) {
             return false;
         }
@@ -105,13 +105,13 @@ public final class SendersDelta {
                         history.senders().forgottenUntil(share))) {
             remember(stream, value);
         }
-        forgottenInAttempt += Gains.hasCounted(value) ? 1 : 0;
+        forgottenInAttempt += CumulativeToDelta.hasCounted(value) ? 1 : 0;
         return true;
     }
 
-    /** See {@link Marks#seenNanos}. */
+    /** See {@link SenderTombstones#seenNanos}. */
     public long markOf(long id) {
-        work.spendExcused(EntryWork.Kind.SENDERS, 0, history.senders().marks().pageBytes() / 4);
+        work.spendExcused(EntryWorkMeter.Kind.SENDERS, 0, history.senders().marks().pageBytes() / 4);
         return history.senders().marks().seenNanos(id);
     }
 
@@ -123,7 +123,7 @@ public final class SendersDelta {
 
     /** Returns {@link Sender#seenNanos} as it was before this export; 0 for an unknown sender. */
     public long seenNanos(long sender) {
-        work.spendExcused(EntryWork.Kind.SENDERS, POINT_STEPS, 0);
+        work.spendExcused(EntryWorkMeter.Kind.SENDERS, POINT_STEPS, 0);
         Sender known = history.senders().byId().get(sender);
         return known == null ? 0 : known.seenNanos();
     }
@@ -133,7 +133,7 @@ public final class SendersDelta {
         Open notes = senders.computeIfAbsent(id, any -> {
             Sender known = history.senders().byId().get(id);
             StreamValues values = known == null || known.bytes() > NOTES_BYTES_MAX ? StreamValues.NONE : known.values();
-            work.spendExcused(EntryWork.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packed().length);
+            work.spendExcused(EntryWorkMeter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packed().length);
             return new Open(new Sender(id, share, startNanos, timeNanos, false, values));
         });
         tried.put(id, notes);
@@ -144,17 +144,17 @@ public final class SendersDelta {
         removed.add(id);
     }
 
-    private Open use(PointStream stream) {
+    private Open use(StreamIds stream) {
         Open sender = senders.computeIfAbsent(stream.sender(), any -> open(stream));
         tried.put(stream.sender(), sender);
         return sender;
     }
 
-    private Open open(PointStream stream) {
+    private Open open(StreamIds stream) {
         Sender known = history.senders().byId().get(stream.sender());
         // This is the work to write it again.
         work.spend(
-                EntryWork.Kind.SENDERS,
+                EntryWorkMeter.Kind.SENDERS,
                 SENDER_STEPS + (known == null ? 0 : known.values().size() / 4),
                 known == null ? 0 : 3 * known.bytes());
         return new Open(
@@ -209,14 +209,14 @@ public final class SendersDelta {
             }
         }
         if (exportId != 0) {
-            work.spendExcused(EntryWork.Kind.SENDERS, SENDER_STEPS, 0);
+            work.spendExcused(EntryWorkMeter.Kind.SENDERS, SENDER_STEPS, 0);
             next = next.with(new Sender(exportId, share, 0, timeNanos, false, StreamValues.NONE));
         }
         long quota = Math.min(bytesMax, history.quota().senderBytes());
         while (next.bytes() > Math.max(quota, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
             long bytes = next.bytes();
             next = history.withoutOne(next);
-            work.spendExcused(EntryWork.Kind.SENDERS, stepsToForgetOne(next), bytes - next.bytes());
+            work.spendExcused(EntryWorkMeter.Kind.SENDERS, stepsToForgetOne(next), bytes - next.bytes());
         }
         history.setSenders(next);
     }

@@ -2,7 +2,7 @@ package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Trash;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ public final class TrashDelta {
 
     private final GroupsDelta groups;
     private final EntryFormat format;
-    private final EntryWork work;
+    private final EntryWorkMeter work;
     private final long timeNanos;
     private final long bytesMax;
     private final Consumer<GroupingKey> afterDrop;
@@ -141,13 +141,13 @@ public final class TrashDelta {
     /** Drops the oldest groups until the trash has the size of this entry. Only deletions call it, or any entry during a short alarm would empty the trash. */
     public void shrink() {
         if (format.keepsHistory()) {
-            shrinkTo(bytesMax, EntryWork.SLICE_STEPS / 2);
+            shrinkTo(bytesMax, EntryWorkMeter.SLICE_STEPS / 2);
         }
     }
 
     /** Continues a {@link #shrink} that was too much work. */
     public void continueShrinking() {
-        groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWork.SLICE_STEPS));
+        groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWorkMeter.SLICE_STEPS));
     }
 
     private void shrinkTo(long bytes, long stepsMax) {

@@ -5,8 +5,8 @@ import dev.quorumgate.state.delta.EntryFormat;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.delta.TrashDelta;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.StateView;
 
 /** Everything that the commands of one log entry share: its format and time, its work, and the next view while it is being built. For one thread. */
 public final class EntryContext {
@@ -18,7 +18,7 @@ public final class EntryContext {
     private final RunRecorder runs;
     private long sequence;
 
-    public EntryContext(Groups view, Batch batch) {
+    public EntryContext(StateView view, Batch batch) {
         this.index = batch.index();
         this.timeNanos = Math.max(view.position().timeNanos(), batch.proposedAtNanos());
         this.sequence = view.position().sequence();
@@ -37,7 +37,7 @@ public final class EntryContext {
         return timeNanos;
     }
 
-    public EntryWork work() {
+    public EntryWorkMeter work() {
         return groups.work();
     }
 
@@ -61,7 +61,7 @@ public final class EntryContext {
         return runs;
     }
 
-    /** See {@link Groups.Position#sequence}. */
+    /** See {@link StateView.Position#sequence}. */
     public long sequence() {
         return sequence;
     }
@@ -73,7 +73,7 @@ public final class EntryContext {
     }
 
     /** Returns the view after the entry. */
-    public Groups finish() {
+    public StateView finish() {
         return groups.view(index, sequence, timeNanos, history.finish(), format().stored());
     }
 }

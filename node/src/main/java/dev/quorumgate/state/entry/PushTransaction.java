@@ -5,7 +5,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
-import dev.quorumgate.state.runs.Pace;
+import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -99,16 +99,16 @@ public final class PushTransaction {
         }
     }
 
-    private Pace pace(Group old) {
+    private RunIntervals pace(Group old) {
         if (!entry.format().keepsPace() || push.imported().isPresent()) {
             return old.pace();
         }
-        Pace before = entry.history().paceOf(old);
+        RunIntervals before = entry.history().paceOf(old);
         if (push.families().isEmpty() && push.scope() == Command.Scope.NAMED_FAMILIES) {
             return before.pushedNothing(entry.timeNanos());
         }
         // Without a pace, an older group would look like one that was pushed often before format 9.
-        return before.isEmpty() && old.since() != sequence ? Pace.of(entry.timeNanos()) : before.ran(entry.timeNanos());
+        return before.isEmpty() && old.since() != sequence ? RunIntervals.of(entry.timeNanos()) : before.ran(entry.timeNanos());
     }
 
     /** Returns the names of the stored families that a PUT lacks, except those of pings. */

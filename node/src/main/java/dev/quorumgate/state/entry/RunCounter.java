@@ -5,10 +5,10 @@ import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
-import dev.quorumgate.state.runs.Ledger;
-import dev.quorumgate.state.runs.Processes;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
     private static final long FIRST_END_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** Counts a push that a condition has judged. */
-    public void pushed(GroupingKey key, Runs runs, boolean hasFailed) {
+    public void pushed(GroupingKey key, RunHistory runs, boolean hasFailed) {
         // Format 8 counts a failed push in addition to its ping.
         if (delta.format().countsRunsOnce()
                 ? !countsOnlyPings(key, runs)
@@ -30,7 +30,7 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
     }
 
     /** Under conditions, the result of a process is known only when it is silent. */
-    public void exported(GroupingKey key, Runs runs, Run run, boolean begins) {
+    public void exported(GroupingKey key, RunHistory runs, Run run, boolean begins) {
         if (begins
                 ? countsOnlyPings(key, runs)
                 : !history.ledgers().of(key.job()).at(timeNanos).isOpen(run.id())) {
@@ -41,18 +41,18 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
         history.changeLedger(
                 key.job(),
                 ledger -> isJudged
-                        ? ledger.opening(new Ledger.Open(run.id(), Processes.silentAt(run), result(run.isFailure())))
-                        : ledger.counting(Ledger.Result.OK, timeNanos));
+                        ? ledger.opening(new JobRunCounters.Open(run.id(), ProcessHistory.silentAt(run), result(run.isFailure())))
+                        : ledger.counting(JobRunCounters.Result.OK, timeNanos));
     }
 
-    private boolean countsOnlyPings(GroupingKey key, Runs runs) {
+    private boolean countsOnlyPings(GroupingKey key, RunHistory runs) {
         return delta.format().countsRunsOnce()
                 && (history.ledgers().of(key.job()).hasPinged()
                         || !runs.pings().ended().isEmpty());
     }
 
     /** Counts a ping that these runs have already. */
-    public void pinged(GroupingKey key, Runs runs, Command.Ping ping) {
+    public void pinged(GroupingKey key, RunHistory runs, Command.Ping ping) {
         history.changeLedger(key.job(), ledger -> switch (ping.signal()) {
             case LOG -> ledger;
             case START -> started(ledger, key, runs, ping.runId());
@@ -60,7 +60,7 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
         });
     }
 
-    private Ledger started(Ledger ledger, GroupingKey key, Runs runs, long runId) {
+    private JobRunCounters started(JobRunCounters ledger, GroupingKey key, RunHistory runs, long runId) {
         Duration limit = ledger.runLimit(
                 key,
                 runs.pings(),
@@ -68,31 +68,31 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                 delta.rules().document(),
                 delta.matching());
         return (delta.format().countsRunsOnce() ? ledger.pinged() : ledger)
-                .opening(new Ledger.Open(
-                        idOfStart(key, timeNanos, runId), timeNanos + limit.toNanos(), Ledger.Result.UNFINISHED));
+                .opening(new JobRunCounters.Open(
+                        idOfStart(key, timeNanos, runId), timeNanos + limit.toNanos(), JobRunCounters.Result.UNFINISHED));
     }
 
-    private Ledger ended(Ledger ledger, GroupingKey key, Runs runs) {
+    private JobRunCounters ended(JobRunCounters ledger, GroupingKey key, RunHistory runs) {
         Run run = runs.pings().last().orElseThrow();
         long id = idOfStart(key, run.startNanos(), run.id());
-        Ledger next = run.duration().map(ledger::took).orElse(ledger).closing(id);
+        JobRunCounters next = run.duration().map(ledger::took).orElse(ledger).closing(id);
         if (!delta.format().countsRunsOnce()) {
             return next.counting(result(run.isFailure()), timeNanos);
         }
         boolean wasUnfinished = run.startNanos() != 0
                 && !ledger.isOpen(id)
                 && ledger.failedAtNanos() > run.startNanos()
-                && ledger.count(Ledger.Result.UNFINISHED, timeNanos) > 0;
+                && ledger.count(JobRunCounters.Result.UNFINISHED, timeNanos) > 0;
         if (wasUnfinished) {
             return next;
         }
-        return (hasCountedFirstRun(ledger, key, runs) ? Ledger.EMPTY.with(ledger.description()) : next)
+        return (hasCountedFirstRun(ledger, key, runs) ? JobRunCounters.EMPTY.with(ledger.description()) : next)
                 .pinged()
                 .counting(result(run.isFailure() || hasMetCondition(key, runs, run)), timeNanos);
     }
 
     /** Without a start, the first run pushes before the job is known to ping. That count is taken back: for Prometheus, a fall to 0 is a restart. */
-    private boolean hasCountedFirstRun(Ledger ledger, GroupingKey key, Runs runs) {
+    private boolean hasCountedFirstRun(JobRunCounters ledger, GroupingKey key, RunHistory runs) {
         return !ledger.hasPinged()
                 && runs.pings().ended().size() == 1
                 && ledger.open().size()
@@ -104,7 +104,7 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
     }
 
     /** Exports usually go to the group of the whole job. Only the start and the host show which of them belong to a run in another group. */
-    private boolean hasMetCondition(GroupingKey key, Runs runs, Run end) {
+    private boolean hasMetCondition(GroupingKey key, RunHistory runs, Run end) {
         List<Run> ends = runs.pings().ended();
         long from = end.startNanos() != 0
                 ? end.startNanos()
@@ -132,7 +132,7 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
         return Hash64.mix(Hash64.mix(key.hash64(), startNanos), Run.isIdOfRun(runId) ? runId : 0);
     }
 
-    private static Ledger.Result result(boolean hasFailed) {
-        return hasFailed ? Ledger.Result.FAILED : Ledger.Result.OK;
+    private static JobRunCounters.Result result(boolean hasFailed) {
+        return hasFailed ? JobRunCounters.Result.FAILED : JobRunCounters.Result.OK;
     }
 }

@@ -8,11 +8,11 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.rules.FailureCondition;
-import dev.quorumgate.state.runs.Processes;
+import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.Runs;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.runs.RunHistory;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Group;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +45,7 @@ public final class RunRecorder {
      */
     public void pushed(Command.Push push, GroupingKey key) {
         Group group = Objects.requireNonNull(delta.group(key));
-        Runs before = history.runsOf(group);
+        RunHistory before = history.runsOf(group);
         history.forgetGone(key);
         if (group.pace().emptyPushNanos() != 0) {
             delta.setRuns(group, before);
@@ -54,9 +54,9 @@ public final class RunRecorder {
         history.ran(key);
         history.forgetRefusal(key);
         if (delta.rules().document().recordsRuns() || !before.isEmpty()) {
-            Runs runs = counted(key, before);
+            RunHistory runs = counted(key, before);
             if (push.scope() == Command.Scope.GROUP && !group.hasExports()) {
-                runs = runs.with(Processes.NONE);
+                runs = runs.with(ProcessHistory.NONE);
             }
             delta.setRuns(group, verdict(push, key, runs).map(runs::with).orElse(runs));
         }
@@ -72,7 +72,7 @@ public final class RunRecorder {
     public void exported(GroupingKey key, Run run, boolean begins, boolean isLatest, Optional<Run.Kind> push) {
         history.forgetRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
-        Runs runs = history.runsOf(group);
+        RunHistory runs = history.runsOf(group);
         history.forgetGone(key);
         counter().exported(key, runs, run, begins);
         // A function that stays warm flushes once for each call.
@@ -80,7 +80,7 @@ public final class RunRecorder {
                 || (isLatest
                         && runs.processes()
                                 .find(run.id())
-                                .filter(known -> timeNanos > Processes.silentAt(known))
+                                .filter(known -> timeNanos > ProcessHistory.silentAt(known))
                                 .isPresent())) {
             history.ran(key);
             runs = counted(key, runs);
@@ -113,14 +113,14 @@ public final class RunRecorder {
     }
 
     /** Adds the present time to the runs of a group that is judged by itself. */
-    public Runs counted(GroupingKey key, Runs runs) {
+    public RunHistory counted(GroupingKey key, RunHistory runs) {
         return delta.rules().document().isJudgedAlone(key, delta.matching())
                 ? runs.counting(TimeUnit.NANOSECONDS.toSeconds(timeNanos))
                 : runs.withoutTimes();
     }
 
     /** Looks only at the pushed values, because a total would meet its condition for ever. */
-    private Optional<Run> verdict(Command.Push push, GroupingKey key, Runs runs) {
+    private Optional<Run> verdict(Command.Push push, GroupingKey key, RunHistory runs) {
         Optional<Run> problem = runs.problem();
         boolean isJudged = false;
         List<FailureCondition> conditions = delta.rules().document().conditionsOf(key, delta.matching());
@@ -137,7 +137,7 @@ public final class RunRecorder {
                     isJudged = delta.format().keepsLedgers();
                     delta.work()
                             .spend(
-                                    EntryWork.Kind.RULES,
+                                    EntryWorkMeter.Kind.RULES,
                                     SERIES_STEPS * family.metricCount() + condition.stepsToMatch(family),
                                     0);
                     Optional<FailureCondition.Match> match = condition.firstIn(family);
@@ -177,7 +177,7 @@ public final class RunRecorder {
     }
 
     /** In format 8, a group that comes back with a refusal or a warning loses its earlier runs. */
-    private Runs runsOf(Group group) {
+    private RunHistory runsOf(Group group) {
         return delta.format().keepsAllGoneGroups() ? history.runsOf(group) : group.runs();
     }
 }

@@ -8,14 +8,14 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
-import dev.quorumgate.metrics.sum.Leniency;
+import dev.quorumgate.metrics.sum.BucketMergePolicy;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.series.SeriesTree;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class Totals {
     private static final String BOUND = "le";
 
     private final GroupsDelta delta;
-    private final EntryWork work;
+    private final EntryWorkMeter work;
     private final long timeNanos;
 
     public Totals(GroupsDelta delta, long timeNanos) {
@@ -92,7 +92,7 @@ public final class Totals {
     }
 
     private boolean allHave(MetricFamily family, Label label) {
-        work.spendExcused(EntryWork.Kind.TOTALS, family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
+        work.spendExcused(EntryWorkMeter.Kind.TOTALS, family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
             if (!series.labels().contains(label)) {
                 return false;
@@ -112,7 +112,7 @@ public final class Totals {
                 pushed,
                 aggregation,
                 !(delta.format().fitsKeysToSeries() && key.has(BOUND)),
-                name -> Optional.ofNullable(delta.names().byName().get(name)).map(SharedFamily::type),
+                name -> Optional.ofNullable(delta.names().byName().get(name)).map(FamilyIndexEntry::type),
                 this::spend);
     }
 
@@ -124,8 +124,8 @@ public final class Totals {
         SeriesTree series = seriesOf(stored);
         MetricFamily before =
                 series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
-        Optional<Leniency> leniency = leniency()
-                .map(any -> new Leniency(
+        Optional<BucketMergePolicy> leniency = leniency()
+                .map(any -> new BucketMergePolicy(
                         origin != Increment.Origin.TOTALS,
                         kind -> warnings.accept(new Warning(kind, pushed.name())),
                         this::spend));
@@ -141,8 +141,8 @@ public final class Totals {
                 stored == null || stored.tree() == null ? 0 : stored.renewedNanos()));
     }
 
-    public Optional<Leniency> leniency() {
-        return Optional.of(new Leniency(false, kind -> {}, this::spend))
+    public Optional<BucketMergePolicy> leniency() {
+        return Optional.of(new BucketMergePolicy(false, kind -> {}, this::spend))
                 .filter(any -> delta.format().mixesBuckets());
     }
 
@@ -160,7 +160,7 @@ public final class Totals {
         long reading = delta.renewal() == 0 ? 0 : delta.rules().clock().readingOf(family);
         return tree != null
                 ? tree
-                : SeriesTree.of(family.family(), reading, steps -> work.spendExcused(EntryWork.Kind.TOTALS, steps, 0));
+                : SeriesTree.of(family.family(), reading, steps -> work.spendExcused(EntryWorkMeter.Kind.TOTALS, steps, 0));
     }
 
     public GroupFamily compact(GroupFamily family) {
@@ -168,6 +168,6 @@ public final class Totals {
     }
 
     public void spend(long steps) {
-        work.spend(EntryWork.Kind.TOTALS, steps, 0);
+        work.spend(EntryWorkMeter.Kind.TOTALS, steps, 0);
     }
 }

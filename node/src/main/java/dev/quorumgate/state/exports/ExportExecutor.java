@@ -17,7 +17,7 @@ import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.PushTransaction;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.series.SeriesTree;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Adds the points of an export to their totals. If they are refused together, it splits them until it has stored all that it can. For one use. */
 public final class ExportExecutor {
     /** After this much work, the points of a metric are no longer halved in search of a bad one. This belongs to the format of the log. */
-    private static final long SEARCH_STEPS_MAX = EntryWork.COMMAND_STEPS / 2;
+    private static final long SEARCH_STEPS_MAX = EntryWorkMeter.COMMAND_STEPS / 2;
 
     private static final String FORGOTTEN =
             "their process started before one that the cluster has forgotten, so they may have counted already."
@@ -48,7 +48,7 @@ public final class ExportExecutor {
     private final List<MetricFamily> families;
     private final GroupingKey key;
 
-    private final ExportAdder adder;
+    private final ExportAggregator adder;
 
     private RefusedPoints refused = RefusedPoints.NONE;
     private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;

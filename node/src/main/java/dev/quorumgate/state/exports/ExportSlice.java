@@ -29,8 +29,8 @@ record ExportSlice(Command.Points metric, List<Integer> starts, List<Integer> po
                 metric, starts, IntStream.range(0, starts.size()).boxed().toList());
     }
 
-    PlacedPoints placed() {
-        return new PlacedPoints(
+    KeyedPoints placed() {
+        return new KeyedPoints(
                 family(), positions.stream().map(metric.places()::get).toList());
     }
 

@@ -30,7 +30,7 @@ public record ExportedGauges(Senders senders) {
     /** Returns whether the current series of a cursor is a sum of levels with a part whose process may be silent. */
     public boolean needsRecount(String name, MetricCursor series, long nowNanos) {
         return ProcessTables.partsIn(senders, name, series.labels())
-                .filter(parts -> LevelSums.recent(parts, nowNanos).count() < parts.size())
+                .filter(parts -> GaugeSums.recent(parts, nowNanos).count() < parts.size())
                 .isPresent();
     }
 }

@@ -11,9 +11,9 @@ import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.series.SeriesTree;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ record ExportedTotals(EntryContext entry, Aggregation aggregation, Consumer<Warn
     GroupFamily addUnderSharedName(
             @Nullable GroupFamily stored, MetricFamily values, GaugeMode mode, Increment.Origin origin)
             throws NotAddableException {
-        SharedFamily shared = entry.groups().names().byName().get(values.name());
+        FamilyIndexEntry shared = entry.groups().names().byName().get(values.name());
         MetricType other = Distributions.otherType(values.type());
         boolean isOther = stored != null ? stored.metadata().type() == other : shared != null && shared.type() == other;
         if (!values.type().hasSumAndCount() || !isOther) {
@@ -31,7 +31,7 @@ record ExportedTotals(EntryContext entry, Aggregation aggregation, Consumer<Warn
         }
         if (Distributions.hasBuckets(values)) {
             if (stored != null && (shared == null || shared.holdersOf(other).size() <= 1)) {
-                entry.work().spendExcused(EntryWork.Kind.TOTALS, stored.byteCount() / 8, 0);
+                entry.work().spendExcused(EntryWorkMeter.Kind.TOTALS, stored.byteCount() / 8, 0);
                 MetricFamily histogram = Distributions.asTheOther(stored.family());
                 return add(
                         new GroupFamily(

@@ -5,11 +5,11 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.proto.client.Metric;
@@ -25,7 +25,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Adds an export as log format 7 does, which knows no processes: each export is a run. For one use. */
-final class Format7Export implements ExportAdder {
+final class Format7Export implements ExportAggregator {
     private final EntryContext entry;
     private final Totals totals;
     private final SendersDelta senders;
@@ -74,14 +74,14 @@ final class Format7Export implements ExportAdder {
     }
 
     /** Returns what a cumulative value adds to its total. For a repeated or a late one, that is a value of zero. */
-    private byte[] gain(PointStream stream, byte[] fields) throws NotAddableException {
+    private byte[] gain(StreamIds stream, byte[] fields) throws NotAddableException {
         Metric earlier = senders.latest(stream, fields.length);
-        Metric value = Gains.decode(fields);
-        if (earlier == null ? senders.isLost(stream, value, 0) : !Gains.isAhead(value, earlier)) {
-            return Gains.between(value, value).toByteArray();
+        Metric value = CumulativeToDelta.decode(fields);
+        if (earlier == null ? senders.isLost(stream, value, 0) : !CumulativeToDelta.isAhead(value, earlier)) {
+            return CumulativeToDelta.between(value, value).toByteArray();
         }
         senders.remember(stream, value);
-        return earlier == null ? fields : Gains.between(earlier, value).toByteArray();
+        return earlier == null ? fields : CumulativeToDelta.between(earlier, value).toByteArray();
     }
 
     /** Invalid and forgotten points fail the job too. */

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * The run to which the gauges of a resource belong. A {@link Match} is not enough: it finds a process by the starts of its sums, and a part
+ * The run to which the gauges of a resource belong. A {@link ProcessMatch} is not enough: it finds a process by the starts of its sums, and a part
  * of an export may have other sums, or none. Times are Unix nanoseconds by the clock of the sender. The constants belong to the format of the log.
  *
  * @param previousNanos the time of the export that arrived last, which need not be the latest
@@ -25,12 +25,12 @@ record GaugeRun(
 
     /** See {@link KnownProcess} for the fields. */
     record Owner(long id, long run) {
-        static Owner of(Match match) {
+        static Owner of(ProcessMatch match) {
             return new Owner(match.process().id(), match.process().run());
         }
     }
 
-    static GaugeRun begunBy(Match match) {
+    static GaugeRun begunBy(ProcessMatch match) {
         ExportingProcess sent = match.sent();
         boolean hasAge = sent.timeNanos() - sent.startNanos() <= ProcessSearch.FIRST_EXPORT_NANOS_MAX;
         return new GaugeRun(
@@ -43,7 +43,7 @@ record GaugeRun(
     }
 
     /** Returns this run with a further export of its resource, or the next run. */
-    GaugeRun after(Match match, boolean hasLevels) {
+    GaugeRun after(ProcessMatch match, boolean hasLevels) {
         ExportingProcess sent = match.sent();
         if (match.beginsRun() && endsBefore(sent)) {
             return begunBy(match);
@@ -75,7 +75,7 @@ record GaugeRun(
     }
 
     /** Concurrent processes can share a resource, and each needs its own part in a sum. */
-    private boolean hasSameOwner(Match match) {
+    private boolean hasSameOwner(ProcessMatch match) {
         ExportingProcess sent = match.sent();
         boolean lacksTimes = sent.keys().byTime() == 0;
         boolean isSameExport = sent.timeNanos() == previousNanos && (lacksTimes || previousNanos % MILLISECOND != 0);

@@ -10,15 +10,15 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.NotAddableException;
-import dev.quorumgate.metrics.sum.SavedTotals;
+import dev.quorumgate.metrics.sum.RestoredTotalsMerger;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.rules.LevelNames;
+import dev.quorumgate.state.rules.LastValueMetrics;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -29,19 +29,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the totals for the points of a known process, and records its run. The {@link ExportExecutor} stores them. For one use. */
-final class ProcessExport implements ExportAdder {
+final class ProcessExport implements ExportAggregator {
     private final EntryContext entry;
     private final ExportedTotals totals;
     private final SendersDelta senders;
     private final Command.Export export;
     private final GroupingKey key;
-    private final LevelNames levelNames;
+    private final LastValueMetrics levelNames;
     private final Map<Warning.Kind, Warning> warnings = new EnumMap<>(Warning.Kind.class);
     private final ProcessTables tables;
-    private final Match match;
+    private final ProcessMatch match;
     private final ProcessPoints points;
     private final RunValues values;
-    private final LevelWriter levels;
+    private final GaugeWriter levels;
 
     /** @param key that of the group with the totals */
     ProcessExport(
@@ -52,7 +52,7 @@ final class ProcessExport implements ExportAdder {
             GroupingKey key,
             Aggregation aggregation) {
         Rules rules = entry.groups().rules().document();
-        Matching matching = entry.groups().matching();
+        SelectorMatcher matching = entry.groups().matching();
         this.entry = entry;
         this.totals = new ExportedTotals(entry, aggregation, this::warn);
         this.senders = senders;
@@ -69,7 +69,7 @@ final class ProcessExport implements ExportAdder {
             run = tables.advanceGaugeRun(key, match, hasLevels);
             senders.endAttempt(true); // a refused metric must not take that back
         }
-        this.levels = new LevelWriter(entry, key, tables, match, run, points, values, totals);
+        this.levels = new GaugeWriter(entry, key, tables, match, run, points, values, totals);
     }
 
     private void warn(Warning warning) {
@@ -88,7 +88,7 @@ final class ProcessExport implements ExportAdder {
 
     @Override
     public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
-        PlacedPoints sent = slice.placed();
+        KeyedPoints sent = slice.placed();
         Temporality temporality = slice.metric().temporality();
         MetricFamily family = sent.family();
         entry.totals()
@@ -125,7 +125,7 @@ final class ProcessExport implements ExportAdder {
                 || match.beginsRun()
                 || export.isContinuation()
                 || stored == null
-                || !SavedTotals.hasCreationTime(stored.family());
+                || !RestoredTotalsMerger.hasCreationTime(stored.family());
     }
 
     /** Also records the process and the warnings. */

@@ -4,10 +4,10 @@ import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.PointPlace;
-import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.DataPointKey;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.Warning;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.delta.EntryFormat;
@@ -33,19 +33,19 @@ final class ProcessPoints {
 
     private final SendersDelta senders;
     private final ProcessTables tables;
-    private final Match match;
+    private final ProcessMatch match;
     private final KnownProcess process;
     private final EntryFormat format;
     private final long nowNanos;
     private final Consumer<Warning> warnings;
 
     /** The new stream with the latest start, and the name of its metric. It stands for all in the search for a moving start. */
-    private @Nullable PointPlace newest;
+    private @Nullable DataPointKey newest;
 
     private String nameOfNewest = "";
 
     ProcessPoints(
-            EntryContext entry, SendersDelta senders, ProcessTables tables, Match match, Consumer<Warning> warnings) {
+            EntryContext entry, SendersDelta senders, ProcessTables tables, ProcessMatch match, Consumer<Warning> warnings) {
         this.format = entry.format();
         this.senders = senders;
         this.tables = tables;
@@ -64,14 +64,14 @@ final class ProcessPoints {
         for (MetricCursor point = family.cursor(); point.nextMetric(); ) {
             whole.add(
                     point,
-                    Gains.withSum(Gains.decode(point.value()), Metric.getDefaultInstance())
+                    CumulativeToDelta.withSum(CumulativeToDelta.decode(point.value()), Metric.getDefaultInstance())
                             .toByteArray());
         }
         return whole.build(family.metadata());
     }
 
     /** Returns what cumulative values add. For a repeated or a late one, that is zero. */
-    MetricFamily gains(PlacedPoints points) throws NotAddableException {
+    MetricFamily gains(KeyedPoints points) throws NotAddableException {
         MetricFamily.Builder gains = new MetricFamily.Builder();
         MetricCursor point = points.family().cursor();
 
@@ -84,22 +84,22 @@ final class ProcessPoints {
         return gains.build(points.family().metadata());
     }
 
-    private Metric gain(PointPlace place, byte[] fields, String name) throws NotAddableException {
+    private Metric gain(DataPointKey place, byte[] fields, String name) throws NotAddableException {
         Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, name));
-        PointStream stream = streamOf(place);
+        StreamIds stream = streamOf(place);
         Metric earlier = senders.latest(stream, fields.length);
         Metric value =
-                Gains.withSum(Gains.decode(fields), Objects.requireNonNullElse(earlier, Metric.getDefaultInstance()));
+                CumulativeToDelta.withSum(CumulativeToDelta.decode(fields), Objects.requireNonNullElse(earlier, Metric.getDefaultInstance()));
         if (earlier == null) {
             if (senders.isLost(stream, value, process.forgottenNanos())) {
-                return Gains.between(value, value);
+                return CumulativeToDelta.between(value, value);
             }
             senders.remember(stream, value);
             Metric inherited = inherited(place, value, warn);
             if (inherited != null) {
                 return difference(inherited, value, warn);
             }
-            if (Gains.hasCounted(value) && (newest == null || isNewer(place, newest))) {
+            if (CumulativeToDelta.hasCounted(value) && (newest == null || isNewer(place, newest))) {
                 newest = place;
                 nameOfNewest = name;
             }
@@ -112,9 +112,9 @@ final class ProcessPoints {
                 && place.startNanos() % MILLISECOND == 0) {
             warn.accept(Warning.Kind.AMBIGUOUS); // another process has begun this series in the same millisecond
         }
-        if (Gains.isAhead(value, earlier)) {
+        if (CumulativeToDelta.isAhead(value, earlier)) {
             senders.remember(stream, value);
-        } else if (Gains.isAhead(earlier, value) && match.follows(place)) {
+        } else if (CumulativeToDelta.isAhead(earlier, value) && match.follows(place)) {
             if (place.startNanos() == 0) { // then only a fall shows a restart
                 senders.remember(stream, value);
                 return value;
@@ -125,7 +125,7 @@ final class ProcessPoints {
     }
 
     /** Points have no order of their own, and the next export must choose the same series. */
-    private static boolean isNewer(PointPlace place, PointPlace other) {
+    private static boolean isNewer(DataPointKey place, DataPointKey other) {
         return place.startNanos() != other.startNanos()
                 ? place.startNanos() > other.startNanos()
                 : place.series() < other.series();
@@ -133,32 +133,32 @@ final class ProcessPoints {
 
     /** Warns if the export has begun a series again that the previous one has begun too. */
     void checkStart(String job) {
-        PointPlace place = newest;
+        DataPointKey place = newest;
         if (place == null) {
             return;
         }
         ExportingProcess sent = match.sent();
-        ProcessTables.Table<Long, LastStart> starts = tables.lastStarts(job, place);
+        ProcessTables.Table<Long, LastStreamStart> starts = tables.lastStarts(job, place);
         if (starts.get(sent.resource())
                 .filter(last -> last.hasMovedTo(place, sent))
                 .isPresent()) {
             warnings.accept(new Warning(Warning.Kind.MOVING_START, nameOfNewest));
         }
-        starts.put(sent.resource(), new LastStart(sent.resource(), place.startNanos(), place.timeNanos()));
+        starts.put(sent.resource(), new LastStreamStart(sent.resource(), place.startNanos(), place.timeNanos()));
     }
 
     /** A stream may be remembered from before its process was, as in format 7. */
-    private PointStream streamOf(PointPlace place) {
-        PointStream sent = match.sent().streamOf(place);
-        PointStream own = PointStream.of(process.resource(), process.isNamed(), place);
+    private StreamIds streamOf(DataPointKey place) {
+        StreamIds sent = match.sent().streamOf(place);
+        StreamIds own = StreamIds.of(process.resource(), process.isNamed(), place);
         return own.equals(sent) || tables.hasValue(own) || !tables.hasValue(sent) ? own : sent;
     }
 
     /** Returns the part of a first value that this process has not counted itself; null if there is none. */
-    private @Nullable Metric inherited(PointPlace place, Metric value, Consumer<Warning.Kind> warn) {
+    private @Nullable Metric inherited(DataPointKey place, Metric value, Consumer<Warning.Kind> warn) {
         if (place.startNanos() == place.timeNanos()
                 && match.sent().has(Trait.MARKS_UNKNOWN_STARTS)
-                && Gains.hasCounted(value)) {
+                && CumulativeToDelta.hasCounted(value)) {
             warn.accept(Warning.Kind.UNKNOWN_START);
             return value;
         }
@@ -168,7 +168,7 @@ final class ProcessPoints {
         if (process.parent() == 0) {
             return null;
         }
-        Optional<Metric> ofParent = tables.valueOf(PointStream.of(process.parent(), process.isNamed(), place));
+        Optional<Metric> ofParent = tables.valueOf(StreamIds.of(process.parent(), process.isNamed(), place));
         if (ofParent.isEmpty()) {
             return null;
         }
@@ -177,40 +177,40 @@ final class ProcessPoints {
             return ofParent.get();
         }
         // No process has less than it has inherited. So a zero on either side leaves no doubt.
-        if (!Gains.hasCounted(ofParent.get()) || !Gains.hasCounted(value)) {
+        if (!CumulativeToDelta.hasCounted(ofParent.get()) || !CumulativeToDelta.hasCounted(value)) {
             return null;
         }
-        boolean isProven = match.namesItsParent() && !Gains.isAhead(ofParent.get(), value);
+        boolean isProven = match.namesItsParent() && !CumulativeToDelta.isAhead(ofParent.get(), value);
         warn.accept(isProven ? Warning.Kind.FORKED : Warning.Kind.SHARED_START);
         return isProven ? ofParent.get() : null;
     }
 
     private static Metric difference(Metric earlier, Metric value, Consumer<Warning.Kind> warn)
             throws NotAddableException {
-        if (!Gains.isAhead(value, earlier)) {
-            return Gains.between(value, value);
+        if (!CumulativeToDelta.isAhead(value, earlier)) {
+            return CumulativeToDelta.between(value, value);
         }
         try {
-            return Gains.between(earlier, value);
+            return CumulativeToDelta.between(earlier, value);
         } catch (NotAddableException e) {
             warn.accept(Warning.Kind.FELL);
-            return Gains.withoutBuckets(earlier, value);
+            return CumulativeToDelta.withoutBuckets(earlier, value);
         }
     }
 
     /** Returns the levels to which deltas lead: all that the run has sent for each series. */
-    PlacedPoints summed(PlacedPoints deltas, LongConsumer work) throws NotAddableException {
-        ProcessTables.Table<PointPlace, Metric> sums = tables.summedDeltas(process);
+    KeyedPoints summed(KeyedPoints deltas, LongConsumer work) throws NotAddableException {
+        ProcessTables.Table<DataPointKey, Metric> sums = tables.summedDeltas(process);
         MetricFamily.Builder levels = new MetricFamily.Builder();
         MetricCursor point = deltas.family().cursor();
         for (int i = 0; point.nextMetric(); i++) {
-            PointPlace place = deltas.places().get(i);
-            Metric sum = Gains.plus(deltas.family().type(), sums.get(place), Gains.decode(point.value()), work);
+            DataPointKey place = deltas.places().get(i);
+            Metric sum = CumulativeToDelta.plus(deltas.family().type(), sums.get(place), CumulativeToDelta.decode(point.value()), work);
             work.accept(sum.getSerializedSize());
             sums.put(place, sum);
             levels.add(point, sum.toByteArray());
         }
-        return new PlacedPoints(levels.build(deltas.family().metadata()), deltas.places());
+        return new KeyedPoints(levels.build(deltas.family().metadata()), deltas.places());
     }
 
     /**
@@ -218,17 +218,17 @@ final class ProcessPoints {
      *
      * @param keepsRepeated whether a point counts again if it equals the latest one
      */
-    PlacedPoints latestLevels(PlacedPoints points, boolean keepsRepeated) {
-        ProcessTables.Table<PointPlace, LastLevel> levels = tables.lastLevels(process);
+    KeyedPoints latestLevels(KeyedPoints points, boolean keepsRepeated) {
+        ProcessTables.Table<DataPointKey, LastGaugePoint> levels = tables.lastLevels(process);
         MetricFamily.Builder latest = new MetricFamily.Builder();
-        List<PointPlace> places = new ArrayList<>();
+        List<DataPointKey> places = new ArrayList<>();
         MetricCursor point = points.family().cursor();
         boolean isShared = match.sent().keys().byTime() == 0 && match.sent().name() == 0;
         for (int i = 0; point.nextMetric(); i++) {
-            PointPlace place = points.places().get(i);
-            Optional<LastLevel> known = levels.get(place);
-            LastLevel next = LastLevel.of(place, point.value());
-            long knownNanos = known.map(LastLevel::timeNanos).orElse(0L);
+            DataPointKey place = points.places().get(i);
+            Optional<LastGaugePoint> known = levels.get(place);
+            LastGaugePoint next = LastGaugePoint.of(place, point.value());
+            long knownNanos = known.map(LastGaugePoint::timeNanos).orElse(0L);
             boolean isLate =
                     place.timeNanos() < knownNanos && !(match.beginsRun() && knownNanos > nowNanos + AHEAD_NANOS_MAX);
             if (isLate && isShared) {
@@ -241,6 +241,6 @@ final class ProcessPoints {
                 places.add(place);
             }
         }
-        return new PlacedPoints(latest.build(points.family().metadata()), places);
+        return new KeyedPoints(latest.build(points.family().metadata()), places);
     }
 }

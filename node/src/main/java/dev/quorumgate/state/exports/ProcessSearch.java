@@ -31,13 +31,13 @@ final class ProcessSearch {
     }
 
     /** @param sequence that of the command, which becomes the id of a new run */
-    static Match find(ProcessTables tables, Command.Export export, long sequence, long nowNanos) {
+    static ProcessMatch find(ProcessTables tables, Command.Export export, long sequence, long nowNanos) {
         ProcessSearch search = new ProcessSearch(tables, export);
         return search.withSameTime()
                 .or(search::withPrecedingDeltas)
                 .or(search::withSameUniqueName)
                 .or(search::withRepeatedLevels)
-                .<Match>map(known -> new Match.SameRun(search.slots, known, known.after(search.sent)))
+                .<ProcessMatch>map(known -> new ProcessMatch.SameRun(search.slots, known, known.after(search.sent)))
                 .orElseGet(() -> search.begin(sequence, nowNanos));
     }
 
@@ -70,7 +70,7 @@ final class ProcessSearch {
         return Optional.ofNullable(slots.byName().own());
     }
 
-    private Match begin(long sequence, long nowNanos) {
+    private ProcessMatch begin(long sequence, long nowNanos) {
         // A collector can split an export, and a later part then has a later start.
         Optional<KnownProcess> whole = namesake().filter(known -> sent.startNanos() <= known.timeNanos());
         long byTime = slots.byTime().id();
@@ -88,8 +88,8 @@ final class ProcessSearch {
                 sent.timeNanos(),
                 sent.attributes());
         return namesake()
-                .<Match>map(known -> new Match.NextRun(slots, known, process))
-                .orElseGet(() -> new Match.NewProcess(slots, process));
+                .<ProcessMatch>map(known -> new ProcessMatch.NextRun(slots, known, process))
+                .orElseGet(() -> new ProcessMatch.NewProcess(slots, process));
     }
 
     private Optional<KnownProcess> relative() {

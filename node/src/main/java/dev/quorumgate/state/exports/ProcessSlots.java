@@ -54,7 +54,7 @@ record ProcessSlots(ExportingProcess sent, boolean isContinuation, Slot byTime, 
     }
 
     /** Stores a process in these places. */
-    void remember(ProcessTables tables, Match match) {
+    void remember(ProcessTables tables, ProcessMatch match) {
         if (previous.own != null) {
             tables.removeProcess(previous.id);
         }

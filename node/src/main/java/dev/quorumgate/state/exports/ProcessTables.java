@@ -4,9 +4,9 @@ import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.metrics.model.PointPlace;
-import dev.quorumgate.metrics.model.PointStream;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.model.DataPointKey;
+import dev.quorumgate.metrics.model.StreamIds;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.rules.FailureCondition;
@@ -88,38 +88,38 @@ final class ProcessTables {
     }
 
     /** Returns the value of a stream as it was before this export, and does not renew its sender. */
-    Optional<Metric> valueOf(PointStream stream) {
-        return Optional.ofNullable(senders.peek(stream.sender(), stream.id())).map(Gains::decode);
+    Optional<Metric> valueOf(StreamIds stream) {
+        return Optional.ofNullable(senders.peek(stream.sender(), stream.id())).map(CumulativeToDelta::decode);
     }
 
-    boolean hasValue(PointStream stream) {
+    boolean hasValue(StreamIds stream) {
         return senders.peek(stream.sender(), stream.id()) != null;
     }
 
-    Table<PointPlace, LastLevel> lastLevels(KnownProcess process) {
+    Table<DataPointKey, LastGaugePoint> lastLevels(KnownProcess process) {
         return new Table<>(
                 senders.notes(Hash64.mix(process.id(), LEVELS), 0),
-                PointPlace::series,
-                LastLevel::decode,
-                LastLevel::encode);
+                DataPointKey::series,
+                LastGaugePoint::decode,
+                LastGaugePoint::encode);
     }
 
     /** Returns the sums of the deltas that the present run of a process has sent for its levels. */
-    Table<PointPlace, Metric> summedDeltas(KnownProcess process) {
+    Table<DataPointKey, Metric> summedDeltas(KnownProcess process) {
         return new Table<>(
                 senders.notes(Hash64.mix(Hash64.mix(process.id(), LEVELS), process.run()), 0),
-                PointPlace::series,
-                Gains::decode,
+                DataPointKey::series,
+                CumulativeToDelta::decode,
                 Metric::toByteArray);
     }
 
     /** Returns the latest new stream of a series, by the hash of its resource. Another resource may have taken the place. */
-    Table<Long, LastStart> lastStarts(String job, PointPlace place) {
+    Table<Long, LastStreamStart> lastStarts(String job, DataPointKey place) {
         return new Table<>(
                 senders.notes(Hash64.mix(Hash64.mix(Hash64.of(job), STARTS), place.series()), 0),
                 resource -> Math.floorMod(resource, START_PLACES),
-                LastStart::decode,
-                LastStart::encode);
+                LastStreamStart::decode,
+                LastStreamStart::encode);
     }
 
     /** Remembers {@link ExportingProcess#content}, and returns whether an earlier export had the same. */
@@ -148,16 +148,16 @@ final class ProcessTables {
     }
 
     /** Returns whether a series was a level before this export. */
-    boolean wasLevel(KnownProcess process, PointPlace place) {
+    boolean wasLevel(KnownProcess process, DataPointKey place) {
         return senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null;
     }
 
     /** Returns whether a point covers the time of the previous one. Such a series is cumulative, and is in each export for as long as it exists. */
-    boolean isRepeated(KnownProcess process, PointPlace place) {
+    boolean isRepeated(KnownProcess process, DataPointKey place) {
         byte[] last = senders.peek(Hash64.mix(process.id(), LEVELS), place.series());
         return last != null
                 && place.startNanos() != 0
-                && place.startNanos() < LastLevel.decode(last).timeNanos();
+                && place.startNanos() < LastGaugePoint.decode(last).timeNanos();
     }
 
     /** Returns what the present run of a process has counted for each condition. */
@@ -170,7 +170,7 @@ final class ProcessTables {
     }
 
     /** Adds an export to the run of its resource, and returns that run. This also keeps the process in its sums. */
-    GaugeRun advanceGaugeRun(GroupingKey key, Match match, boolean hasLevels) {
+    GaugeRun advanceGaugeRun(GroupingKey key, ProcessMatch match, boolean hasLevels) {
         long sender = match.sent().has(ExportingProcess.Trait.UNIQUE)
                 ? match.process().id()
                 : match.process().resource();
@@ -193,27 +193,27 @@ final class ProcessTables {
         return senders.seenNanos(Hash64.mix(run, OWNERS));
     }
 
-    /** Returns the id of the {@link LevelPart} that a process has in the sum for a series. */
-    static long partId(GaugeRun.Owner owner, PointPlace place) {
+    /** Returns the id of the {@link GaugeContribution} that a process has in the sum for a series. */
+    static long partId(GaugeRun.Owner owner, DataPointKey place) {
         return Hash64.mix(owner.id(), place.series());
     }
 
     /** Returns the parts of a sum of levels, the last written first. */
-    List<LevelPart> parts(String name, List<Label> labels) {
+    List<GaugeContribution> parts(String name, List<Label> labels) {
         SendersDelta.Open row = senders.notes(idOfSum(name, labels), 0);
-        return LevelPart.decode(row.get(VALUE), row.get(OWNERS));
+        return GaugeContribution.decode(row.get(VALUE), row.get(OWNERS));
     }
 
     /** The same in a view, without their runs; empty if the series is no sum of levels. */
-    static Optional<List<LevelPart>> partsIn(Senders all, String name, List<Label> labels) {
-        return valueIn(all, idOfSum(name, labels), VALUE).map(parts -> LevelPart.decode(parts, null));
+    static Optional<List<GaugeContribution>> partsIn(Senders all, String name, List<Label> labels) {
+        return valueIn(all, idOfSum(name, labels), VALUE).map(parts -> GaugeContribution.decode(parts, null));
     }
 
-    void putParts(String name, List<Label> labels, List<LevelPart> parts, boolean withRuns) {
+    void putParts(String name, List<Label> labels, List<GaugeContribution> parts, boolean withRuns) {
         SendersDelta.Open row = senders.notes(idOfSum(name, labels), 0);
-        row.put(VALUE, LevelPart.encode(parts));
+        row.put(VALUE, GaugeContribution.encode(parts));
         if (withRuns) {
-            row.put(OWNERS, LevelPart.encodeRuns(parts));
+            row.put(OWNERS, GaugeContribution.encodeRuns(parts));
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.function.LongConsumer;
 /** The values that {@code failed_when} names, as one process has counted them in all its exports. */
 record RunValues(ProcessTables tables, KnownProcess process, List<FailureCondition> conditions, LongConsumer work) {
     /** Adds points as they were sent. */
-    void add(PlacedPoints points, Temporality temporality) {
+    void add(KeyedPoints points, Temporality temporality) {
         MetricFamily family = points.family();
         boolean grows = family.type() != MetricType.GAUGE;
         for (FailureCondition condition : conditions) {

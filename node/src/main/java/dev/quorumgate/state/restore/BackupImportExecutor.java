@@ -7,19 +7,19 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.SavedGroup;
+import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
-import dev.quorumgate.state.runs.Ledger;
-import dev.quorumgate.state.runs.Pace;
-import dev.quorumgate.state.runs.Pings;
-import dev.quorumgate.state.runs.Processes;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.RunIntervals;
+import dev.quorumgate.state.runs.PingHistory;
+import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;
-import dev.quorumgate.state.runs.Runs;
-import dev.quorumgate.state.runs.StatedSettings;
+import dev.quorumgate.state.runs.RunHistory;
+import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -38,7 +38,7 @@ public final class BackupImportExecutor {
     private final Caller caller;
     private final Command.Push push;
     private final Command.Times times;
-    private final SavedGroup saved;
+    private final GroupBackupState saved;
 
     /** Format 8 ignores the settings, the hosts and the pace, and stores a gone group like any other. */
     private final boolean isWhole;
@@ -72,8 +72,8 @@ public final class BackupImportExecutor {
         if (isStored) {
             GroupMerge merge = new GroupMerge(
                     entry,
-                    new EarlierGroup(
-                            EarlierGroup.Source.BACKUP,
+                    new RestorableGroup(
+                            RestorableGroup.Source.BACKUP,
                             group,
                             metrics(),
                             runGauges(),
@@ -101,9 +101,9 @@ public final class BackupImportExecutor {
         DeletedGroup.Place place = group.lastRunNanos() == 0 && group.runs().isEmpty()
                 ? DeletedGroup.Place.NOWHERE
                 : saved.isExpired() ? DeletedGroup.Place.EXPIRED : DeletedGroup.Place.DELETED;
-        Optional<Ledger.Description> ofJob = saved.settingsOfJob()
-                .map(known -> new Ledger.Description(known.settings(), push.key(), known.source(), known.sinceNanos()));
-        new ReturningRuns(history).putBack(group, new DeletedGroup.Remains(place, Optional.empty(), ofJob), isStored);
+        Optional<JobRunCounters.Description> ofJob = saved.settingsOfJob()
+                .map(known -> new JobRunCounters.Description(known.settings(), push.key(), known.source(), known.sinceNanos()));
+        new RunHistoryRestorer(history).putBack(group, new DeletedGroup.Remains(place, Optional.empty(), ofJob), isStored);
         return (ofJob.isPresent() && !hadSettings) || (!hadRuns && history.gone(push.key()) != null);
     }
 
@@ -117,7 +117,7 @@ public final class BackupImportExecutor {
                 .runs(runs());
         if (isWhole) {
             saved.pace()
-                    .ifPresent(pace -> group.pace(new Pace(
+                    .ifPresent(pace -> group.pace(new RunIntervals(
                             pace.firstNanos(), pace.lastNanos(), pace.pauseSeconds(), pace.earlierPauseSeconds(), 0)));
         }
         return (saved.isExpired() ? group.expired() : group)
@@ -125,7 +125,7 @@ public final class BackupImportExecutor {
                 .build();
     }
 
-    private Runs runs() {
+    private RunHistory runs() {
         List<Run> all = saved.runs().stream()
                 .flatMap(run -> Run.Kind.of(run.kind())
                         .map(kind -> new Run(
@@ -139,19 +139,19 @@ public final class BackupImportExecutor {
                                 isWhole ? run.host() : ""))
                         .stream())
                 .toList();
-        return new Runs(
-                new Pings(
+        return new RunHistory(
+                new PingHistory(
                         all.stream().filter(Run::isPing).toList(),
                         List.of(),
                         "",
-                        Utf16.tail(saved.output(), Pings.OUTPUT_LENGTH_MAX)),
+                        Utf16.tail(saved.output(), PingHistory.OUTPUT_LENGTH_MAX)),
                 all.stream().filter(run -> !run.isPing() && !run.isOfProcess()).toList(),
                 Optional.empty(),
-                new Processes(all.stream().filter(Run::isOfProcess).toList()),
+                new ProcessHistory(all.stream().filter(Run::isOfProcess).toList()),
                 List.of(),
                 saved.stated()
                         .filter(any -> isWhole)
-                        .map(known -> new StatedSettings(
+                        .map(known -> new PingSettings(
                                 known.settings(), known.source(), known.sinceNanos(), known.latestNanos())));
     }
 

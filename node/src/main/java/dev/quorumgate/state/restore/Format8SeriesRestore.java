@@ -14,7 +14,7 @@ import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
@@ -63,7 +63,7 @@ public final class Format8SeriesRestore {
         }
         GroupFamilies left = deleted.group().families();
         Deque<String> names = new ArrayDeque<>(left.names());
-        while (!names.isEmpty() && !entry.work().hasUsed(EntryWork.SLICE_STEPS)) {
+        while (!names.isEmpty() && !entry.work().hasUsed(EntryWorkMeter.SLICE_STEPS)) {
             GroupFamily family = Objects.requireNonNull(left.get(names.element()));
             GroupFamily present = successorOf(family);
             SeriesTree series = totals.seriesOf(family);

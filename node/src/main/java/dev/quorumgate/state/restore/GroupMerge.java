@@ -11,7 +11,7 @@ import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
-import dev.quorumgate.metrics.sum.SavedTotals;
+import dev.quorumgate.metrics.sum.RestoredTotalsMerger;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TimeFamilies;
@@ -21,10 +21,10 @@ import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.exports.ExportedGauges;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.runs.EarlierRuns;
-import dev.quorumgate.state.runs.Pace;
+import dev.quorumgate.state.runs.RunHistoryMerger;
+import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.runs.RunFamilies;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
@@ -53,7 +53,7 @@ final class GroupMerge {
     private final EntryContext entry;
     private final GroupsDelta delta;
     private final Totals totals;
-    private final EarlierGroup earlier;
+    private final RestorableGroup earlier;
     private final Group old;
     private final long sequence;
 
@@ -62,7 +62,7 @@ final class GroupMerge {
     private TrashOverlap trash = TrashOverlap.NONE;
     private long replacedSeries;
 
-    GroupMerge(EntryContext entry, EarlierGroup earlier, long sequence) {
+    GroupMerge(EntryContext entry, RestorableGroup earlier, long sequence) {
         this.entry = entry;
         this.delta = entry.groups();
         this.totals = entry.totals();
@@ -124,7 +124,7 @@ final class GroupMerge {
                 mergePlain(present, family);
             }
         }
-        if (earlier.source() == EarlierGroup.Source.DELETED_SERIES) {
+        if (earlier.source() == RestorableGroup.Source.DELETED_SERIES) {
             return written.isEmpty() ? null : write(present, present, List.of(), checked, limits);
         }
         List<String> removed = usesPut && !isPushedSince ? replacedInBackup(present) : List.of();
@@ -253,11 +253,11 @@ final class GroupMerge {
             // An import takes such series out of the trash, so every present total is another one.
             case DELETED_SERIES -> 0;
         };
-        SavedTotals result = SavedTotals.combine(
+        RestoredTotalsMerger result = RestoredTotalsMerger.combine(
                 family.as(type),
                 shared.as(type),
                 mode,
-                new SavedTotals.Age(
+                new RestoredTotalsMerger.Age(
                         savedAtNanos, !earlier.isBackup(), present.pushedAtNanos() > saved.pushedAtNanos()));
         if (result.hasStored()) {
             effects.add(BackupEffect.STORED);
@@ -288,14 +288,14 @@ final class GroupMerge {
 
     private Group withRuns(Group present, boolean isPushedSince) {
         boolean isWhole = entry.format().mergesOnUndo();
-        Runs own = isWhole ? entry.history().runsOf(present) : present.runs();
-        Runs runs = EarlierRuns.merge(own, old.runs(), earlier.savedAtNanos(), isPushedSince);
+        RunHistory own = isWhole ? entry.history().runsOf(present) : present.runs();
+        RunHistory runs = RunHistoryMerger.merge(own, old.runs(), earlier.savedAtNanos(), isPushedSince);
         if (!runs.equals(present.runs())) {
             effects.add(BackupEffect.RUNS);
         }
         Group.Builder next = present.toBuilder().runs(runs);
         if (isWhole) {
-            Pace pace = entry.history().paceOf(present);
+            RunIntervals pace = entry.history().paceOf(present);
             boolean hasRunSince = pace.lastNanos() > old.lastRunNanos();
             next.pace(hasRunSince ? pace.after(old.paceSoFar()) : old.pace().isEmpty() ? present.pace() : old.pace());
             // Without a pace, only a push after its creation shows that a group is no one-off.
@@ -406,7 +406,7 @@ final class GroupMerge {
         if (deleted != null && !present.wasPushed() && deleted.group().pushTimeNanos() > old.pushTimeNanos()) {
             effects.add(BackupEffect.NEWER_IN_TRASH);
         }
-        if (entry.format().mergesOnUndo() && earlier.source() != EarlierGroup.Source.DELETED_SERIES) {
+        if (entry.format().mergesOnUndo() && earlier.source() != RestorableGroup.Source.DELETED_SERIES) {
             entry.history().forgetGone(present.key()); // the group has its runs again
         }
         return new PushCheck(delta, checked, limits)

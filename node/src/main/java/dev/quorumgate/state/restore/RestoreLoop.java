@@ -4,8 +4,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.view.EntryWorkMeter;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,9 +24,9 @@ final class RestoreLoop {
         long firstSequence = caller.sequence() + 1;
         Outcome.Restored total = Outcome.Restored.NOTHING;
         int done = 0;
-        for (; done < keys.size() && !entry.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
+        for (; done < keys.size() && !entry.work().hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
             GroupingKey key = keys.get(done);
-            Optional<String> denial = caller.rights().denial(Right.DELETE, key);
+            Optional<String> denial = caller.rights().denial(Permission.DELETE, key);
             if (denial.isPresent()) {
                 return Outcome.Rejected.denied(denial.get());
             }

@@ -61,7 +61,7 @@ public final class UndoExecutor {
         boolean wasStored = deleted.remains().place() == DeletedGroup.Place.STORED;
         Part part = wasStored ? nextPart(deleted, present) : new Part(List.of(), GroupFamilies.none());
         if (wasStored || present.wasPushed()) {
-            EarlierGroup earlier = EarlierGroup.of(EarlierGroup.Source.DELETED_GROUP, deleted, part.families());
+            RestorableGroup earlier = RestorableGroup.of(RestorableGroup.Source.DELETED_GROUP, deleted, part.families());
             Refusal refusal = new GroupMerge(entry, earlier, sequence).apply(command.checked(), command.limits());
             if (refusal != null) {
                 return RestoreLoop.skipped(key, refusal.reason());
@@ -72,7 +72,7 @@ public final class UndoExecutor {
             return Optional.empty();
         }
         entry.trash().remove(deleted);
-        new ReturningRuns(entry.history()).putBack(deleted.group(), deleted.remains(), present.wasPushed());
+        new RunHistoryRestorer(entry.history()).putBack(deleted.group(), deleted.remains(), present.wasPushed());
         if (!wasStored && deleted.group().families().size() > 0) {
             // These metrics were in the trash before the group was retired.
             entry.trash().add(deleted.group(), DeletedGroup.Remains.NONE, caller.sequence());
@@ -93,7 +93,7 @@ public final class UndoExecutor {
         Part part = nextPart(deleted, targetOf(command.key()));
         GroupMerge merge = new GroupMerge(
                 entry,
-                EarlierGroup.of(EarlierGroup.Source.DELETED_SERIES, deleted, part.families()),
+                RestorableGroup.of(RestorableGroup.Source.DELETED_SERIES, deleted, part.families()),
                 caller.sequence());
         Refusal refusal = merge.apply(command.checked(), command.limits());
         if (refusal != null) {

@@ -4,7 +4,7 @@ import dev.quorumgate.state.select.GroupSelector;
 import java.util.List;
 
 /** The rights of a user for the groups that a selector matches. */
-public record Grant(String user, GroupSelector selector, List<Right> rights) {
+public record Grant(String user, GroupSelector selector, List<Permission> rights) {
     /** Stands for all clients, including anonymous ones. */
     public static final String EVERYONE = "*";
 
@@ -12,7 +12,7 @@ public record Grant(String user, GroupSelector selector, List<Right> rights) {
         rights = List.copyOf(rights);
     }
 
-    public boolean gives(Right right) {
-        return rights.contains(right) || rights.contains(Right.ADMIN);
+    public boolean gives(Permission right) {
+        return rights.contains(right) || rights.contains(Permission.ADMIN);
     }
 }

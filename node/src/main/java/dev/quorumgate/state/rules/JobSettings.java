@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record JobSettings(
         boolean withdraws,
-        Optional<Timing> timing,
+        Optional<ScheduleSpec> timing,
         Optional<Duration> grace,
         Optional<Duration> maxDuration,
         Optional<Integer> failAfter,

@@ -3,7 +3,7 @@ package dev.quorumgate.state.rules;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,17 +13,17 @@ public final class Permissions {
     public static final Permissions ALL = new Permissions(
             Rules.NONE,
             List.of(),
-            List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Right.ADMIN))),
-            Matching.DIRECT);
+            List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Permission.ADMIN))),
+            SelectorMatcher.DIRECT);
 
     private static final int SHOWN_MAX = 300;
 
     private final Rules rules;
     private final List<String> userNames;
     private final List<Grant> grants;
-    private final Matching matching;
+    private final SelectorMatcher matching;
 
-    private Permissions(Rules rules, List<String> userNames, List<Grant> grants, Matching matching) {
+    private Permissions(Rules rules, List<String> userNames, List<Grant> grants, SelectorMatcher matching) {
         this.rules = rules;
         this.userNames = userNames;
         this.grants = grants;
@@ -41,31 +41,31 @@ public final class Permissions {
                                 .filter(grant ->
                                         grant.user().equals(Grant.EVERYONE) || userNames.contains(grant.user()))
                                 .toList(),
-                        Matching.DIRECT);
+                        SelectorMatcher.DIRECT);
     }
 
     /** Returns one right for the groups that {@link #selectors} has described, whatever the rules are now. */
-    public static Permissions of(Right right, List<GroupSelector> selectors) {
+    public static Permissions of(Permission right, List<GroupSelector> selectors) {
         List<Grant> grants = selectors.stream()
                 .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(right)))
                 .toList();
-        return new Permissions(new Rules("", List.of(), grants), List.of(), grants, Matching.DIRECT);
+        return new Permissions(new Rules("", List.of(), grants), List.of(), grants, SelectorMatcher.DIRECT);
     }
 
     /** Returns the same rights, found in another way. */
-    public Permissions with(Matching other) {
+    public Permissions with(SelectorMatcher other) {
         return new Permissions(rules, userNames, grants, other);
     }
 
     /** Returns the selectors of the groups for which the client has a right. */
-    public List<GroupSelector> selectors(Right right) {
+    public List<GroupSelector> selectors(Permission right) {
         return grants.stream()
                 .filter(grant -> grant.gives(right))
                 .map(Grant::selector)
                 .toList();
     }
 
-    public boolean may(Right right, GroupingKey key) {
+    public boolean may(Permission right, GroupingKey key) {
         boolean isTooLong = rules.tooLong(key).isPresent();
         for (Grant grant : grants) {
             if (grant.gives(right)
@@ -78,14 +78,14 @@ public final class Permissions {
     }
 
     /** Returns whether the client has a right without any matcher. */
-    public boolean mayAll(Right right) {
+    public boolean mayAll(Permission right) {
         return grants.stream()
                 .anyMatch(grant ->
                         grant.gives(right) && grant.selector().matchers().isEmpty());
     }
 
     /** Returns the text of the refusal; empty if the client has the right for this group. */
-    public Optional<String> denial(Right right, GroupingKey key) {
+    public Optional<String> denial(Permission right, GroupingKey key) {
         return may(right, key)
                 ? Optional.empty()
                 : lacks(
@@ -97,16 +97,16 @@ public final class Permissions {
     }
 
     /** Like {@link #denial}, for a request that concerns all groups or the node. */
-    public Optional<String> denialForAll(Right right) {
+    public Optional<String> denialForAll(Permission right) {
         return mayAll(right) ? Optional.empty() : lacks(right, " for all groups");
     }
 
     /** Like {@link #denial}, for a request that is narrowed to the permitted groups. */
-    public Optional<String> denialForAny(Right right) {
+    public Optional<String> denialForAny(Permission right) {
         return grants.stream().anyMatch(grant -> grant.gives(right)) ? Optional.empty() : lacks(right, "");
     }
 
-    private Optional<String> lacks(Right right, String where) {
+    private Optional<String> lacks(Permission right, String where) {
         return Optional.of((userNames.isEmpty()
                         ? "an anonymous client (the node has checked no password or certificate)"
                         : "user \"" + userNames.get(0) + "\"")

@@ -26,7 +26,7 @@ public record Rule(
         GroupSelector selector,
         Optional<Expiry> expiry,
         Optional<Duration> seriesExpiry,
-        Optional<Timing> timing,
+        Optional<ScheduleSpec> timing,
         Optional<Duration> grace,
         Optional<Boolean> eachGroup,
         Optional<List<FailureCondition>> failedWhen,
@@ -54,7 +54,7 @@ public record Rule(
 
     /** The same in format 7, which needs a cron expression for that. */
     public Optional<String> scheduledJob() {
-        return timing.filter(Timing::hasCron).flatMap(any -> selector.onlyJob());
+        return timing.filter(ScheduleSpec::hasCron).flatMap(any -> selector.onlyJob());
     }
 
     public boolean hasLimits() {

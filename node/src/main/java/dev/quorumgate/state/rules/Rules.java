@@ -4,7 +4,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -127,46 +127,46 @@ public final class Rules {
         return scheduledJobs;
     }
 
-    public List<FailureCondition> conditionsOf(GroupingKey key, Matching matching) {
+    public List<FailureCondition> conditionsOf(GroupingKey key, SelectorMatcher matching) {
         return recordsRuns ? first(key, Rule::failedWhen, matching).orElse(List.of()) : List.of();
     }
 
-    public boolean isJudgedAlone(GroupingKey key, Matching matching) {
+    public boolean isJudgedAlone(GroupingKey key, SelectorMatcher matching) {
         return recordsRuns && first(key, Rule::eachGroup, matching).orElse(false);
     }
 
     public Optional<Rule.Expiry> expiryOf(GroupingKey key) {
-        return expiryOf(key, Matching.DIRECT);
+        return expiryOf(key, SelectorMatcher.DIRECT);
     }
 
-    public Optional<Rule.Expiry> expiryOf(GroupingKey key, Matching matching) {
+    public Optional<Rule.Expiry> expiryOf(GroupingKey key, SelectorMatcher matching) {
         return first(key, Rule::expiry, matching)
                 .filter(expiry -> !expiry.after().isZero());
     }
 
-    public Optional<Duration> seriesExpiryOf(GroupingKey key, Matching matching) {
+    public Optional<Duration> seriesExpiryOf(GroupingKey key, SelectorMatcher matching) {
         return expiresSeries
                 ? first(key, Rule::seriesExpiry, matching).filter(after -> !after.isZero())
                 : Optional.empty();
     }
 
     public Optional<Aggregation> aggregationOf(GroupingKey key) {
-        return aggregationOf(key, Matching.DIRECT);
+        return aggregationOf(key, SelectorMatcher.DIRECT);
     }
 
-    public Optional<Aggregation> aggregationOf(GroupingKey key, Matching matching) {
+    public Optional<Aggregation> aggregationOf(GroupingKey key, SelectorMatcher matching) {
         return aggregates ? first(key, Rule::aggregation, matching).filter(Aggregation::isOn) : Optional.empty();
     }
 
     /** Returns the grouping labels that the exports of a job get. A rule for them sees only the job, because the others follow from it. */
-    public List<String> resourceLabelsOf(String job, Matching matching) {
+    public List<String> resourceLabelsOf(String job, SelectorMatcher matching) {
         return first(GroupingKey.ofJob(job), Rule::resourceLabels, matching).orElse(List.of());
     }
 
-    public LevelNames levelsOf(GroupingKey key, Matching matching) {
+    public LastValueMetrics levelsOf(GroupingKey key, SelectorMatcher matching) {
         return first(key, Rule::levels, matching)
-                .map(names -> new LevelNames(names, false))
-                .orElse(new LevelNames(DEFAULT_LEVELS, true));
+                .map(names -> new LastValueMetrics(names, false))
+                .orElse(new LastValueMetrics(DEFAULT_LEVELS, true));
     }
 
     /** Returns whether a rule adds up any gauge. */
@@ -176,10 +176,10 @@ public final class Rules {
 
     /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */
     public int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
-        return positionOf(key, setting, Matching.DIRECT);
+        return positionOf(key, setting, SelectorMatcher.DIRECT);
     }
 
-    private int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, Matching matching) {
+    private int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, SelectorMatcher matching) {
         for (int i = 0; i < rules.size(); i++) {
             if (setting.apply(rules.get(i)).isPresent()
                     && matching.matches(rules.get(i).selector(), key)) {
@@ -190,12 +190,12 @@ public final class Rules {
     }
 
     /** Returns a setting from the first matching rule that has it. */
-    public <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, Matching matching) {
+    public <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, SelectorMatcher matching) {
         int position = positionOf(key, setting, matching);
         return position < 0 ? Optional.empty() : setting.apply(rules.get(position));
     }
 
-    public boolean limits(GroupingKey key, Matching matching) {
+    public boolean limits(GroupingKey key, SelectorMatcher matching) {
         return rules.stream().anyMatch(rule -> rule.hasLimits() && matching.matches(rule.selector(), key));
     }
 

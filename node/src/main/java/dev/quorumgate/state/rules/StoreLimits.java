@@ -5,7 +5,7 @@ package dev.quorumgate.state.rules;
  * flags are.
  *
  * @param groups {@link #NONE} for no limit
- * @param series in all groups together, as {@code Groups.seriesCount} counts them, including the two times of each group;
+ * @param series in all groups together, as {@code StateView.seriesCount} counts them, including the two times of each group;
  *     {@link #NONE} for no limit
  */
 public record StoreLimits(long groups, long series) {

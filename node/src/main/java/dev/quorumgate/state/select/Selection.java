@@ -50,7 +50,7 @@ public final class Selection {
     }
 
     /** Returns the selected groups, in the order of their keys. */
-    public <G> List<G> from(SortedTree<GroupingKey, G> byKey) throws TooMuchToMatchException {
+    public <G> List<G> from(SortedTree<GroupingKey, G> byKey) throws SelectorTooExpensiveException {
         List<G> chosen = new ArrayList<>();
         for (Leaf<GroupingKey, G> leaf : byKey) {
             for (int i = 0; i < leaf.size(); i++) {
@@ -63,12 +63,12 @@ public final class Selection {
     }
 
     /** Returns whether the group with this key is selected. */
-    public boolean chooses(GroupingKey key) throws TooMuchToMatchException {
+    public boolean chooses(GroupingKey key) throws SelectorTooExpensiveException {
         return chooses(key.labels());
     }
 
     /** Returns whether a group or a series with these labels is selected. */
-    public boolean chooses(List<Label> labels) throws TooMuchToMatchException {
+    public boolean chooses(List<Label> labels) throws SelectorTooExpensiveException {
         groups++;
         for (int i = 0; i < matchers.size(); i++) {
             if (!matches(i, matchers.get(i).valueIn(labels))) {
@@ -78,7 +78,7 @@ public final class Selection {
         return true;
     }
 
-    private boolean matches(int position, String value) throws TooMuchToMatchException {
+    private boolean matches(int position, String value) throws SelectorTooExpensiveException {
         LabelMatcher matcher = matchers.get(position);
         if (!matcher.operator().hasPattern()) {
             return matcher.matches(value);
@@ -96,17 +96,17 @@ public final class Selection {
         return matches;
     }
 
-    private void take(long more) throws TooMuchToMatchException {
+    private void take(long more) throws SelectorTooExpensiveException {
         if (more > stepsMax - steps) {
             // The result of a log entry includes this text, and must not change with the version.
-            throw new TooMuchToMatchException("the patterns take too long to match: " + (steps + more)
+            throw new SelectorTooExpensiveException("the patterns take too long to match: " + (steps + more)
                     + " steps for the first " + groups + " groups, at most " + stepsMax
                     + " are possible (a match takes the size of the pattern times the length of the value); use simpler"
                     + " patterns, or fewer, or choose among fewer groups by an equality such as job=\"x\", which is"
                     + " looked at first");
         }
         if (more > matchStepsMax) {
-            throw new TooMuchToMatchException("a pattern takes too long to match one very long label value: " + more
+            throw new SelectorTooExpensiveException("a pattern takes too long to match one very long label value: " + more
                     + " steps, at most " + matchStepsMax
                     + " are possible (a match takes the size of the pattern times the length of the value); use a simpler"
                     + " pattern, or exclude that group by an equality such as job=\"x\", which is looked at first");

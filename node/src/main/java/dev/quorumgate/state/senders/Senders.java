@@ -3,18 +3,18 @@ package dev.quorumgate.state.senders;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.StreamIds;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * The senders that the cluster remembers. Each job has a share, so that a busy job displaces its own senders. A forgotten sender leaves one of the {@link Marks}.
+ * The senders that the cluster remembers. Each job has a share, so that a busy job displaces its own senders. A forgotten sender leaves one of the {@link SenderTombstones}.
  * When that is dropped too, its share still knows up to which start time it has lost senders. The constants belong to the format of the log. Immutable.
  */
 public final class Senders {
     public static final Senders EMPTY = new Senders(
-            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.naturalOrder()), Marks.NONE, 0, 0);
+            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.naturalOrder()), SenderTombstones.NONE, 0, 0);
 
     /** Jobs are spread over a fixed number of shares, because a share can never be dropped. */
     static final int SHARES = 1024;
@@ -26,7 +26,7 @@ public final class Senders {
 
     private final SortedTree<Long, Sender> byId;
     private final SortedTree<Integer, Share> shares;
-    private final Marks marks;
+    private final SenderTombstones marks;
     private final long bytes;
     private final long hash;
 
@@ -43,7 +43,7 @@ public final class Senders {
     }
 
     private Senders(
-            SortedTree<Long, Sender> byId, SortedTree<Integer, Share> shares, Marks marks, long bytes, long hash) {
+            SortedTree<Long, Sender> byId, SortedTree<Integer, Share> shares, SenderTombstones marks, long bytes, long hash) {
         this.marks = marks;
         this.byId = byId;
         this.shares = shares;
@@ -63,7 +63,7 @@ public final class Senders {
         return shares;
     }
 
-    public Marks marks() {
+    public SenderTombstones marks() {
         return marks;
     }
 
@@ -77,7 +77,7 @@ public final class Senders {
     }
 
     /** Returns whether an unknown sender may be a forgotten one. The age of its stream also shows that if its clock is ahead. */
-    public boolean mayHaveForgotten(int share, PointStream stream, long nowNanos) {
+    public boolean mayHaveForgotten(int share, StreamIds stream, long nowNanos) {
         long until = share(share).forgotten.startNanos;
         long age = Math.max(0, stream.timeNanos() - stream.startNanos());
         return until > 0 && Math.min(stream.startNanos(), nowNanos - age) <= until;
@@ -93,7 +93,7 @@ public final class Senders {
         return withMarks(marks.withPage(number, page));
     }
 
-    private Senders withMarks(Marks next) {
+    private Senders withMarks(SenderTombstones next) {
         return new Senders(byId, shares, next, bytes, hash);
     }
 
@@ -127,7 +127,7 @@ public final class Senders {
      * memory, it drops the oldest mark instead. There must be one of these. */
     public Senders withoutOne(long nowNanos, boolean leavesMark) {
         if (4 * marks.bytes() > bytes()) {
-            Marks.Mark mark = marks.oldest();
+            SenderTombstones.Mark mark = marks.oldest();
             return withMarks(marks.withoutFirstOf(mark.page()))
                     .withForgotten(mark.share(), mark.startNanos(), mark.seenNanos());
         }

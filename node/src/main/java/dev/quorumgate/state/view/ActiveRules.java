@@ -6,7 +6,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,10 +94,10 @@ public record ActiveRules(
 
     /** Returns whether a group is to lose its metrics now, or its push time if it has expired before. */
     public boolean isDue(Group group) {
-        return isDue(group, Matching.DIRECT);
+        return isDue(group, SelectorMatcher.DIRECT);
     }
 
-    public boolean isDue(Group group, Matching matching) {
+    public boolean isDue(Group group, SelectorMatcher matching) {
         long age = clock.ageNanos(group, document);
         if (!group.isExpired()
                 && age < document.shortestExpiry().orElse(Duration.ZERO).toNanos()) {
@@ -125,12 +125,12 @@ public record ActiveRules(
     }
 
     /** Returns the state after a change in the size of a group. */
-    public ActiveRules counting(GroupingKey key, Usage change, Matching matching) {
+    public ActiveRules counting(GroupingKey key, Usage change, SelectorMatcher matching) {
         return document.hasLimits() ? with(counting(document.list(), usage, key, change, matching)) : this;
     }
 
     /** Returns the usage after a change in the size of a group. It changes only for these rules, which are the first ones. */
-    static List<Usage> counting(List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, Matching matching) {
+    static List<Usage> counting(List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matching) {
         List<Usage> next = new ArrayList<>(usage);
         for (int i = 0; i < rules.size(); i++) {
             if (rules.get(i).hasLimits() && matching.matches(rules.get(i).selector(), key)) {

@@ -7,7 +7,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,7 @@ public record Backlog(
         }
 
         /** Returns the state after a change in the size of a group. Rules that have not reached the group will see its new size. */
-        public RuleChange counting(GroupingKey key, ActiveRules.Usage change, Matching matching) {
+        public RuleChange counting(GroupingKey key, ActiveRules.Usage change, SelectorMatcher matching) {
             int reached = key.compareTo(next) < 0 ? rule + 1 : rule;
             return new RuleChange(
                     id,

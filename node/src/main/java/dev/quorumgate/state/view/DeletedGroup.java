@@ -3,7 +3,7 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.RefusedGroups;
 import java.util.List;
 import java.util.Optional;
@@ -35,12 +35,12 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
      * @param settingsOfJob those that format 8 has stored for the whole job
      */
     public record Remains(
-            Place place, Optional<RefusedGroups.Entry> refusal, Optional<Ledger.Description> settingsOfJob) {
+            Place place, Optional<RefusedGroups.Entry> refusal, Optional<JobRunCounters.Description> settingsOfJob) {
         public static final Remains NONE = new Remains(Place.STORED, Optional.empty(), Optional.empty());
 
         private long bytes() {
             return (refusal.isPresent() ? Group.Failure.REASON_LENGTH_MAX : 0)
-                    + settingsOfJob.map(Ledger.Description::bytes).orElse(0L);
+                    + settingsOfJob.map(JobRunCounters.Description::bytes).orElse(0L);
         }
 
         private long hash() {
@@ -48,7 +48,7 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
                     Hash64.mix(
                             Hash64.of(place.name()),
                             refusal.map(RefusedGroups.Entry::hash).orElse(0L)),
-                    settingsOfJob.map(Ledger.Description::hash).orElse(0L));
+                    settingsOfJob.map(JobRunCounters.Description::hash).orElse(0L));
         }
     }
 

@@ -2,7 +2,7 @@ package dev.quorumgate.state.view;
 
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.PingHistory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -51,7 +51,7 @@ public record ExpiryClock(long startNanos, long nowNanos) {
             return nowNanos - group.renewedNanos() - stepNanos(rules);
         }
         if (group.isExpired()
-                || (group.pushTimeNanos() == 0 && !group.runs().pings().equals(Pings.NONE))) {
+                || (group.pushTimeNanos() == 0 && !group.runs().pings().equals(PingHistory.NONE))) {
             return nowNanos - startNanos;
         }
         return nowNanos

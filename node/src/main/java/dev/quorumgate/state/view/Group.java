@@ -7,11 +7,11 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.runs.Pace;
-import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.RunIntervals;
+import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -44,8 +44,8 @@ public record Group(
         boolean isExpired,
         boolean hasExports,
         boolean isRenamed,
-        Runs runs,
-        Pace pace) {
+        RunHistory runs,
+        RunIntervals pace) {
     /**
      * The last refused push.
      *
@@ -77,8 +77,8 @@ public record Group(
                 false,
                 false,
                 false,
-                Runs.NONE,
-                Pace.NONE);
+                RunHistory.NONE,
+                RunIntervals.NONE);
     }
 
     /** Returns the sorted names of the pushed families. */
@@ -133,8 +133,8 @@ public record Group(
     }
 
     /** Returns the pace, also after a single run. */
-    public Pace paceSoFar() {
-        return pace.isEmpty() && lastRunNanos() != 0 ? Pace.of(lastRunNanos()) : pace;
+    public RunIntervals paceSoFar() {
+        return pace.isEmpty() && lastRunNanos() != 0 ? RunIntervals.of(lastRunNanos()) : pace;
     }
 
     /** Returns when its latest metric was pushed, in Unix nanoseconds; 0 if it has none. Unlike the push time, that ignores pings. */
@@ -152,7 +152,7 @@ public record Group(
     public long firstRunNanos() {
         return Stream.concat(
                         runs.pings().ended().stream().map(Run::beginNanos),
-                        runs.pings().open().stream().map(Pings.Start::timeNanos))
+                        runs.pings().open().stream().map(PingHistory.Start::timeNanos))
                 .min(Comparator.naturalOrder())
                 .orElse(Math.max(pushTimeNanos, failure.timeNanos));
     }
@@ -188,8 +188,8 @@ public record Group(
         private boolean isExpired;
         private boolean hasExports;
         private boolean isRenamed;
-        private Runs runs;
-        private Pace pace;
+        private RunHistory runs;
+        private RunIntervals pace;
 
         private Builder(Group group) {
             key = group.key;
@@ -264,12 +264,12 @@ public record Group(
             return this;
         }
 
-        public Builder runs(Runs next) {
-            runs = next.isEmpty() ? Runs.NONE : next;
+        public Builder runs(RunHistory next) {
+            runs = next.isEmpty() ? RunHistory.NONE : next;
             return this;
         }
 
-        public Builder pace(Pace next) {
+        public Builder pace(RunIntervals next) {
             pace = next;
             return this;
         }

@@ -47,7 +47,7 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
     /** Returns the size of the metrics in canonical form. */
     public abstract long metricBytes();
 
-    /** Returns the most that reading all families copies, in the bytes of {@link EntryWork}. It does not depend on the layout, which nodes choose freely. */
+    /** Returns the most that reading all families copies, in the bytes of {@link EntryWorkMeter}. It does not depend on the layout, which nodes choose freely. */
     public final long workToUnpack() {
         long bytes = size() > PackedFamilies.FAMILIES_MAX ? 0 : metricBytes();
         return bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes;

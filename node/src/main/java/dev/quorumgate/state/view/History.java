@@ -4,7 +4,7 @@ import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.runs.Ledgers;
+import dev.quorumgate.state.runs.JobRunCounterTable;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Senders;
@@ -20,8 +20,8 @@ public final class History {
             ImportedKeys.EMPTY,
             RefusedGroups.EMPTY,
             Senders.EMPTY,
-            Ledgers.EMPTY,
-            GoneGroups.EMPTY);
+            JobRunCounterTable.EMPTY,
+            GroupTombstones.EMPTY);
 
     private final SortedTree<String, PushHistory> jobs;
     private final long jobsHash;
@@ -31,8 +31,8 @@ public final class History {
     private final ImportedKeys imports;
     private final RefusedGroups refused;
     private final Senders senders;
-    private final Ledgers ledgers;
-    private final GoneGroups gone;
+    private final JobRunCounterTable ledgers;
+    private final GroupTombstones gone;
 
     private History(
             SortedTree<String, PushHistory> jobs,
@@ -43,8 +43,8 @@ public final class History {
             ImportedKeys imports,
             RefusedGroups refused,
             Senders senders,
-            Ledgers ledgers,
-            GoneGroups gone) {
+            JobRunCounterTable ledgers,
+            GroupTombstones gone) {
         this.jobs = jobs;
         this.jobsHash = jobsHash;
         this.trash = trash;
@@ -86,11 +86,11 @@ public final class History {
         return senders;
     }
 
-    public Ledgers ledgers() {
+    public JobRunCounterTable ledgers() {
         return ledgers;
     }
 
-    public GoneGroups gone() {
+    public GroupTombstones gone() {
         return gone;
     }
 
@@ -141,11 +141,11 @@ public final class History {
         return new History(jobs, jobsHash, trash, keys, batches, imports, refused, next, ledgers, gone);
     }
 
-    public History with(Ledgers next) {
+    public History with(JobRunCounterTable next) {
         return new History(jobs, jobsHash, trash, keys, batches, imports, refused, senders, next, gone);
     }
 
-    public History with(GoneGroups next) {
+    public History with(GroupTombstones next) {
         return new History(jobs, jobsHash, trash, keys, batches, imports, refused, senders, ledgers, next);
     }
 

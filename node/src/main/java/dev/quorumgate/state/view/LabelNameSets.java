@@ -18,7 +18,7 @@ public final class LabelNameSets {
     /** Orders lists of names by the first names that differ. */
     static final Comparator<List<String>> BY_NAMES = LabelNameSets::compare;
 
-    static final LabelNameSets EMPTY = new LabelNameSets(SortedTree.empty(BY_NAMES), MixedJobs.NONE);
+    static final LabelNameSets EMPTY = new LabelNameSets(SortedTree.empty(BY_NAMES), MixedLabelJobs.NONE);
 
     private static final long VISIT_STEPS = 15;
 
@@ -26,9 +26,9 @@ public final class LabelNameSets {
     private static final long COMPARISONS = 20;
 
     private final SortedTree<List<String>, Integer> groupCounts;
-    private final MixedJobs mixedJobs;
+    private final MixedLabelJobs mixedJobs;
 
-    private LabelNameSets(SortedTree<List<String>, Integer> groupCounts, MixedJobs mixedJobs) {
+    private LabelNameSets(SortedTree<List<String>, Integer> groupCounts, MixedLabelJobs mixedJobs) {
         this.groupCounts = groupCounts;
         this.mixedJobs = mixedJobs;
     }

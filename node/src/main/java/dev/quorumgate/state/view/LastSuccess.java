@@ -1,7 +1,7 @@
 package dev.quorumgate.state.view;
 
 import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.state.runs.Run;
 import java.util.Optional;
 
@@ -26,7 +26,7 @@ public final class LastSuccess {
         for (MetricCursor series =
                         held == null ? new MetricCursor() : held.family().cursor();
                 series.nextMetric(); ) {
-            var value = Gains.decode(series.value());
+            var value = CumulativeToDelta.decode(series.value());
             earliest = Math.min(
                     earliest, value.getGauge().getValue() + value.getUntyped().getValue());
         }

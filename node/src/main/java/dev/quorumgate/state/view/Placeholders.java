@@ -3,7 +3,7 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,7 +13,7 @@ public final class Placeholders {
 
     public static Group refused(RefusedGroups.Entry entry) {
         return Group.empty(entry.key(), 0).toBuilder()
-                .runs(Runs.NONE.with(entry.refusal()))
+                .runs(RunHistory.NONE.with(entry.refusal()))
                 .build();
     }
 

@@ -17,7 +17,7 @@ public record Refusal(Outcome.Cause cause, String reason) {
     }
 
     /** Returns the refusal for too much work. A light command is not refused, but deferred as a whole, so its exception is thrown again. */
-    public static Refusal because(EntryWork.ExceededException exceeded, EntryWork work) {
+    public static Refusal because(EntryWorkMeter.ExceededException exceeded, EntryWorkMeter work) {
         if (work.isLight()) {
             throw exceeded;
         }
@@ -26,7 +26,7 @@ public record Refusal(Outcome.Cause cause, String reason) {
                 "the request needs so much work that it would delay all other pushes: " + causeOf(exceeded.kind()));
     }
 
-    private static String causeOf(EntryWork.Kind kind) {
+    private static String causeOf(EntryWorkMeter.Kind kind) {
         return switch (kind) {
             case GROUPS ->
                 "the groups that it writes or replaces have too many metric names; send fewer groups at a time";

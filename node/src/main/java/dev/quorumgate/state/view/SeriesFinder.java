@@ -51,7 +51,7 @@ public final class SeriesFinder {
     /** Returns whether the family has the labels of {@code wanted}, which must not come before those of the previous call. */
     public boolean has(MetricCursor wanted) {
         if (tree != null) {
-            work += EntryWork.STEP_BYTES * SeriesTree.stepsToSearch(1, wanted.valueStart() - wanted.labelsStart());
+            work += EntryWorkMeter.STEP_BYTES * SeriesTree.stepsToSearch(1, wanted.valueStart() - wanted.labelsStart());
             return tree.has(wanted);
         }
         skipTowards(wanted);
@@ -73,7 +73,7 @@ public final class SeriesFinder {
         return tree == null && !hasCurrent;
     }
 
-    /** Returns the work since the previous call, in the bytes of {@link EntryWork}. */
+    /** Returns the work since the previous call, in the bytes of {@link EntryWorkMeter}. */
     public long takeWork() {
         long taken = work;
         work = 0;
@@ -105,7 +105,7 @@ public final class SeriesFinder {
     }
 
     private int compare(MetricCursor own, MetricCursor wanted) {
-        work += EntryWork.STEP_BYTES / 2 + own.valueStart() - own.labelsStart();
+        work += EntryWorkMeter.STEP_BYTES / 2 + own.valueStart() - own.labelsStart();
         return own.compareLabels(wanted);
     }
 }

@@ -38,7 +38,7 @@ public final class CommandCodec {
     public static EncodedCommand encode(Command command, int plainBytesMax) {
         dev.quorumgate.proto.log.Command plain = command.match(CommandEncoder.INSTANCE);
         int size = plain.getSerializedSize();
-        dev.quorumgate.proto.log.Command packed = size > plainBytesMax ? PackedPushes.pack(plain) : plain;
+        dev.quorumgate.proto.log.Command packed = size > plainBytesMax ? PushCompression.pack(plain) : plain;
         return packed.getSerializedSize() < size
                 ? new EncodedCommand(packed.toByteString(), LogFormat.CHECKS, stores(plain), size)
                 : new EncodedCommand(plain.toByteString(), formatOf(plain), stores(plain), 0);

@@ -208,7 +208,7 @@ final class CommandDecoder {
 
     private List<MetricFamily> unpacked(ByteString packed) throws IOException {
         try {
-            return PackedPushes.unpack(packed);
+            return PushCompression.unpack(packed);
         } catch (IOException e) {
             throw unknown("a packed family (" + e.getMessage() + ")");
         }

@@ -2,8 +2,8 @@ package dev.quorumgate.storage.codec;
 
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
-import dev.quorumgate.metrics.model.PointPlace;
-import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.DataPointKey;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.proto.log.Export;
@@ -44,17 +44,17 @@ public final class PointsCodec {
      * @throws IOException if no node of this version writes them
      */
     static Command.Points decode(Export.Points points) throws IOException {
-        List<PointStream> streams = new ArrayList<>();
+        List<StreamIds> streams = new ArrayList<>();
         for (int i = 0; i + NUMBERS_PER_STREAM <= points.getStreamsCount(); i += NUMBERS_PER_STREAM) {
-            streams.add(new PointStream(
+            streams.add(new StreamIds(
                     points.getStreams(i),
                     points.getStreams(i + 1),
                     points.getStreams(i + 2),
                     points.getStreams(i + 3)));
         }
-        List<PointPlace> places = new ArrayList<>();
+        List<DataPointKey> places = new ArrayList<>();
         for (int i = 0; i + NUMBERS_PER_PLACE <= points.getPlacesCount(); i += NUMBERS_PER_PLACE) {
-            places.add(new PointPlace(points.getPlaces(i), points.getPlaces(i + 1), points.getPlaces(i + 2)));
+            places.add(new DataPointKey(points.getPlaces(i), points.getPlaces(i + 1), points.getPlaces(i + 2)));
         }
         try {
             return new Command.Points(

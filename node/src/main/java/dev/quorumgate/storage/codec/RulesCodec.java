@@ -9,11 +9,11 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.select.InvalidSelectorException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class RulesCodec {
             encoded.addAccessBuilder()
                     .setUser(grant.user())
                     .addAllMatchers(SelectorCodec.encode(grant.selector()))
-                    .addAllRights(grant.rights().stream().map(Right::name).toList());
+                    .addAllRights(grant.rights().stream().map(Permission::name).toList());
         }
         return encoded.build();
     }
@@ -50,7 +50,7 @@ public final class RulesCodec {
                         .setKeepPushTimeNanos(expiry.keepPushTime().toNanos()));
         rule.seriesExpiry().map(Duration::toNanos).ifPresent(encoded::setExpireSeriesAfterNanos);
         rule.timing()
-                .filter(Timing::hasCron)
+                .filter(ScheduleSpec::hasCron)
                 .ifPresent(timing -> encoded.setSchedule(timing.cron()).setTimezone(timing.zone()));
         rule.timing()
                 .filter(timing -> !timing.hasCron())
@@ -99,7 +99,7 @@ public final class RulesCodec {
                 access.add(new Grant(
                         grant.getUser(),
                         SelectorCodec.decode(grant.getMatchersList()),
-                        grant.getRightsList().stream().map(Right::valueOf).toList()));
+                        grant.getRightsList().stream().map(Permission::valueOf).toList()));
             }
             return new Rules(encoded.getText(), rules, access);
         } catch (InvalidSelectorException e) {
@@ -169,7 +169,7 @@ public final class RulesCodec {
                 settings.getWithdraws(),
                 optional(
                         settings.hasExpectedEveryNanos(),
-                        new Timing(
+                        new ScheduleSpec(
                                 Duration.ofNanos(settings.getExpectedEveryNanos()),
                                 settings.getSchedule(),
                                 settings.getTimezone())),
@@ -225,12 +225,12 @@ public final class RulesCodec {
                 optional(rule.hasRunLabels(), List.copyOf(rule.getRunLabels().getNamesList())));
     }
 
-    private static Optional<Timing> timing(dev.quorumgate.proto.log.Rules.Rule rule) {
+    private static Optional<ScheduleSpec> timing(dev.quorumgate.proto.log.Rules.Rule rule) {
         if (!rule.getSchedule().isEmpty()) {
-            return Optional.of(Timing.by(rule.getSchedule(), rule.getTimezone()));
+            return Optional.of(ScheduleSpec.by(rule.getSchedule(), rule.getTimezone()));
         }
         return rule.hasExpectedEveryNanos()
-                ? Optional.of(Timing.every(Duration.ofNanos(rule.getExpectedEveryNanos())))
+                ? Optional.of(ScheduleSpec.every(Duration.ofNanos(rule.getExpectedEveryNanos())))
                 : Optional.empty();
     }
 

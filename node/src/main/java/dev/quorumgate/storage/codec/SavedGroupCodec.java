@@ -3,14 +3,14 @@ package dev.quorumgate.storage.codec;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.proto.log.SavedGroup.Settings;
-import dev.quorumgate.state.command.SavedGroup;
+import dev.quorumgate.state.command.GroupBackupState;
 import java.util.Optional;
 
-/** Encodes and decodes the {@code SavedGroup} messages of the log, which the admin port takes as well. */
+/** Encodes and decodes the {@code GroupBackupState} messages of the log, which the admin port takes as well. */
 public final class SavedGroupCodec {
     private SavedGroupCodec() {}
 
-    public static dev.quorumgate.proto.log.SavedGroup encode(SavedGroup saved) {
+    public static dev.quorumgate.proto.log.SavedGroup encode(GroupBackupState saved) {
         var encoded = dev.quorumgate.proto.log.SavedGroup.newBuilder()
                 .setSavedAtNanos(saved.savedAtNanos())
                 .putAllFamilyTimes(saved.familyTimes())
@@ -32,7 +32,7 @@ public final class SavedGroupCodec {
                         .setLastNanos(pace.lastNanos())
                         .setPauseSeconds(pace.pauseSeconds())
                         .setEarlierPauseSeconds(pace.earlierPauseSeconds()));
-        for (SavedGroup.SavedRun run : saved.runs()) {
+        for (GroupBackupState.SavedRun run : saved.runs()) {
             encoded.addRunsBuilder()
                     .setKind(run.kind())
                     .setTimeNanos(run.timeNanos())
@@ -46,17 +46,17 @@ public final class SavedGroupCodec {
         return encoded.build();
     }
 
-    public static SavedGroup decode(ByteString encoded) throws InvalidProtocolBufferException {
+    public static GroupBackupState decode(ByteString encoded) throws InvalidProtocolBufferException {
         return decode(dev.quorumgate.proto.log.SavedGroup.parseFrom(encoded));
     }
 
-    static SavedGroup decode(dev.quorumgate.proto.log.SavedGroup saved) {
-        return new SavedGroup(
+    static GroupBackupState decode(dev.quorumgate.proto.log.SavedGroup saved) {
+        return new GroupBackupState(
                 saved.getSavedAtNanos(),
                 saved.getFamilyTimesMap(),
                 saved.getRunGaugesMap(),
                 saved.getRunsList().stream()
-                        .map(run -> new SavedGroup.SavedRun(
+                        .map(run -> new GroupBackupState.SavedRun(
                                 run.getKind(),
                                 run.getTimeNanos(),
                                 run.getStartNanos(),
@@ -81,14 +81,14 @@ public final class SavedGroupCodec {
                         .map(SavedGroupCodec::decode),
                 Optional.of(saved.getPace())
                         .filter(any -> saved.hasPace())
-                        .map(pace -> new SavedGroup.SavedPace(
+                        .map(pace -> new GroupBackupState.SavedPace(
                                 pace.getFirstNanos(),
                                 pace.getLastNanos(),
                                 pace.getPauseSeconds(),
                                 pace.getEarlierPauseSeconds())));
     }
 
-    private static Settings encode(SavedGroup.SavedSettings saved) {
+    private static Settings encode(GroupBackupState.SavedSettings saved) {
         return Settings.newBuilder()
                 .setSettings(RulesCodec.encodeSettings(saved.settings()))
                 .setSource(saved.source())
@@ -97,8 +97,8 @@ public final class SavedGroupCodec {
                 .build();
     }
 
-    private static SavedGroup.SavedSettings decode(Settings saved) {
-        return new SavedGroup.SavedSettings(
+    private static GroupBackupState.SavedSettings decode(Settings saved) {
+        return new GroupBackupState.SavedSettings(
                 RulesCodec.decodeSettings(saved.getSettings()),
                 saved.getSource(),
                 saved.getSinceNanos(),

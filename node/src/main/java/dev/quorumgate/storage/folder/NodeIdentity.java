@@ -7,15 +7,15 @@ import java.util.function.UnaryOperator;
 
 /** The identity of this node, and the data folders by which it knows the other members. Kept in memory and on disk. Thread-safe. */
 public final class NodeIdentity {
-    private final DataFolder folder;
-    private DataFolder.Identity identity;
+    private final DataDirectory folder;
+    private DataDirectory.Identity identity;
 
-    public NodeIdentity(DataFolder folder, DataFolder.Identity identity) {
+    public NodeIdentity(DataDirectory folder, DataDirectory.Identity identity) {
         this.folder = folder;
         this.identity = identity;
     }
 
-    public synchronized DataFolder.Identity get() {
+    public synchronized DataDirectory.Identity get() {
         return identity;
     }
 
@@ -28,20 +28,20 @@ public final class NodeIdentity {
     }
 
     /** Changes the identity. It is on the disk when this returns. */
-    public synchronized void become(UnaryOperator<DataFolder.Identity> change) throws IOException {
-        DataFolder.Identity next = change.apply(identity);
+    public synchronized void become(UnaryOperator<DataDirectory.Identity> change) throws IOException {
+        DataDirectory.Identity next = change.apply(identity);
         if (!next.equals(identity)) {
             folder.mark(next);
             identity = next;
         }
     }
 
-    /** Like {@link DataFolder#knownMembers}. */
+    /** Like {@link DataDirectory#knownMembers}. */
     public synchronized Map<String, String> knownMembers() throws IOException {
         return folder.knownMembers();
     }
 
-    /** Like {@link DataFolder#rememberMember}. */
+    /** Like {@link DataDirectory#rememberMember}. */
     public synchronized void rememberMember(String name, String incarnation) throws IOException {
         folder.rememberMember(name, incarnation);
     }

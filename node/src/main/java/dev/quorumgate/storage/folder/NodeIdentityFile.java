@@ -1,6 +1,6 @@
 package dev.quorumgate.storage.folder;
 
-import dev.quorumgate.storage.folder.DataFolder.Identity;
+import dev.quorumgate.storage.folder.DataDirectory.Identity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

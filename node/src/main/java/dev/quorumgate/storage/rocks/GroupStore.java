@@ -1,7 +1,7 @@
 package dev.quorumgate.storage.rocks;
 
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ public final class GroupStore implements Closeable {
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
     /** The view that the records correspond to; null until they were read. */
-    private @Nullable Groups written;
+    private @Nullable StateView written;
 
     private long memtableBytes;
 
@@ -47,7 +47,7 @@ public final class GroupStore implements Closeable {
     }
 
     /** The content of a store: the view, and the term of the last entry in it. */
-    public record Content(Groups groups, long appliedTerm) {}
+    public record Content(StateView groups, long appliedTerm) {}
 
     /**
      * Opens the database in {@code folder}, or creates an empty one.
@@ -105,7 +105,7 @@ public final class GroupStore implements Closeable {
      *
      * @throws IOException if the disk fails; this store is then useless
      */
-    public void write(Groups groups) throws IOException {
+    public void write(StateView groups) throws IOException {
         if (written == null) {
             throw new IllegalStateException("the store in '" + folder + "' was not loaded");
         }
@@ -134,7 +134,7 @@ public final class GroupStore implements Closeable {
      *
      * @param term term of the entry at the applied index of the view
      */
-    public void checkpoint(Groups groups, long term, Path target) throws IOException {
+    public void checkpoint(StateView groups, long term, Path target) throws IOException {
         write(groups);
         try (Checkpoint checkpoint = Checkpoint.create(database)) {
             database.put(
@@ -148,7 +148,7 @@ public final class GroupStore implements Closeable {
     }
 
     /** A store has the lowest possible format, so that members of an earlier version can install its snapshots. */
-    private static int formatOf(Groups groups) {
+    private static int formatOf(StateView groups) {
         return switch (groups.format()) {
             case LogFormat.READ_BY_ALL -> FORMAT_WITHOUT_HISTORY;
             case LogFormat.HISTORY -> FORMAT_WITHOUT_RULES;

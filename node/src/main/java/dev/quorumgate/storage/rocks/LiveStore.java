@@ -1,6 +1,6 @@
 package dev.quorumgate.storage.rocks;
 
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -47,12 +47,12 @@ public final class LiveStore {
     }
 
     /** Whether the view is newer than the one that was written last. */
-    public boolean isBehind(Groups view) {
+    public boolean isBehind(StateView view) {
         return writtenIndex < view.position().appliedIndex();
     }
 
     /** Writes what has changed since the last call. Does nothing if the database is closed. */
-    public void follow(Groups view) throws IOException {
+    public void follow(StateView view) throws IOException {
         if (!isClosed && isBehind(view)) {
             write(view, opened -> opened.write(view));
         }
@@ -63,7 +63,7 @@ public final class LiveStore {
     }
 
     /** Writes the view as a snapshot to {@code target}, which must not exist. */
-    public void checkpoint(Groups view, long term, Path target) throws IOException {
+    public void checkpoint(StateView view, long term, Path target) throws IOException {
         write(view, opened -> opened.checkpoint(view, term, target));
     }
 
@@ -71,7 +71,7 @@ public final class LiveStore {
         void to(GroupStore opened) throws IOException;
     }
 
-    private void write(Groups view, Write write) throws IOException {
+    private void write(StateView view, Write write) throws IOException {
         if (isClosed) {
             throw new IOException("the store is closed");
         }

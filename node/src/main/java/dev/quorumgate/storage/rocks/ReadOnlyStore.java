@@ -2,7 +2,7 @@ package dev.quorumgate.storage.rocks;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.proto.store.MetaRecord;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
      *
      * @param appliedTerm term of the entry at {@code position}
      */
-    public record About(String clusterId, int formatVersion, long appliedTerm, Groups.Position position) {}
+    public record About(String clusterId, int formatVersion, long appliedTerm, StateView.Position position) {}
 
     /**
      * Opens the store in {@code folder}. RocksDB writes a log there, so this must be a copy of a snapshot, not the snapshot

@@ -7,8 +7,8 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.sum.Gains;
-import dev.quorumgate.metrics.sum.TotalTimes;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
+import dev.quorumgate.metrics.sum.TotalTimestamps;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.ForgottenRecord;
@@ -25,11 +25,11 @@ import dev.quorumgate.proto.store.RunsRecord;
 import dev.quorumgate.proto.store.SeriesRecord;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.entry.RunCounter;
-import dev.quorumgate.state.exports.ProcessTimes;
+import dev.quorumgate.state.exports.ProcessTimestamps;
 import dev.quorumgate.state.runs.RunFamilies;
-import dev.quorumgate.state.senders.Marks;
+import dev.quorumgate.state.senders.SenderTombstones;
 import dev.quorumgate.state.senders.Sender;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -93,11 +93,11 @@ public final class RewoundRecords implements RecordCursor {
             case StoreKeys.REFUSED -> bytes(RefusedRecord.parseFrom(old));
             case StoreKeys.FORGOTTEN -> forgotten(ForgottenRecord.parseFrom(old));
             case StoreKeys.EXPORTER -> {
-                Sender row = ExporterRecords.exporterOf(StoreKeys.nameOf(key), old);
-                yield ExporterRecords.exporter(
-                        ProcessTimes.mapped(row, nanos -> rewind.relative(nanos, row.seenNanos())));
+                Sender row = SenderRecords.exporterOf(StoreKeys.nameOf(key), old);
+                yield SenderRecords.exporter(
+                        ProcessTimestamps.mapped(row, nanos -> rewind.relative(nanos, row.seenNanos())));
             }
-            case StoreKeys.MARKS -> Marks.withTimes(old, rewind::seconds);
+            case StoreKeys.MARKS -> SenderTombstones.withTimes(old, rewind::seconds);
             case StoreKeys.LEDGER -> ledger(LedgerRecord.parseFrom(old).toBuilder());
             case StoreKeys.NAME, StoreKeys.PROPOSER, StoreKeys.BACKLOG -> old;
             default -> throw new IllegalStateException("a record has the unknown kind " + key[0]);
@@ -110,7 +110,7 @@ public final class RewoundRecords implements RecordCursor {
                 meta.getLogFormat(),
                 meta.getClusterId(),
                 meta.getAppliedTerm(),
-                new Groups.Position(
+                new StateView.Position(
                         meta.getAppliedIndex(), meta.getSequence(), rewind.time(meta.getTimeNanos()), stateHash));
     }
 
@@ -184,8 +184,8 @@ public final class RewoundRecords implements RecordCursor {
     }
 
     private byte[] sample(String name, byte[] old) {
-        Metric before = Gains.decode(old);
-        Metric.Builder after = TotalTimes.mapped(before, rewind::time);
+        Metric before = CumulativeToDelta.decode(old);
+        Metric.Builder after = TotalTimestamps.mapped(before, rewind::time);
         long nanos = Math.min(rewind.latestNanos(), (long) (before.getGauge().getValue() * 1e9));
         if (RunFamilies.has(name) && name.endsWith("_time_seconds") && rewind.time(nanos) != nanos) {
             after.getGaugeBuilder().setValue(TimeFamilies.seconds(rewind.time(nanos)));

@@ -9,15 +9,15 @@ import dev.quorumgate.proto.store.LedgerRecord;
 import dev.quorumgate.proto.store.RefusedRecord;
 import dev.quorumgate.proto.store.RunRecord;
 import dev.quorumgate.proto.store.RunsRecord;
-import dev.quorumgate.state.runs.Ledger;
-import dev.quorumgate.state.runs.Pace;
-import dev.quorumgate.state.runs.Pings;
-import dev.quorumgate.state.runs.Processes;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.RunIntervals;
+import dev.quorumgate.state.runs.PingHistory;
+import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.Runs;
-import dev.quorumgate.state.runs.StatedSettings;
+import dev.quorumgate.state.runs.RunHistory;
+import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.storage.codec.PointsCodec;
 import dev.quorumgate.storage.codec.RulesCodec;
@@ -52,7 +52,7 @@ final class RunRecords {
                         .toList());
     }
 
-    static GroupRecord.Pace pace(Pace pace) {
+    static GroupRecord.Pace pace(RunIntervals pace) {
         return GroupRecord.Pace.newBuilder()
                 .setFirstNanos(pace.firstNanos())
                 .setLastNanos(pace.lastNanos())
@@ -62,8 +62,8 @@ final class RunRecords {
                 .build();
     }
 
-    static Pace paceOf(GroupRecord.Pace record) {
-        return new Pace(
+    static RunIntervals paceOf(GroupRecord.Pace record) {
+        return new RunIntervals(
                 record.getFirstNanos(),
                 record.getLastNanos(),
                 record.getPauseSeconds(),
@@ -71,8 +71,8 @@ final class RunRecords {
                 record.getEmptyPushNanos());
     }
 
-    static RunsRecord runs(Runs runs) {
-        Pings pings = runs.pings();
+    static RunsRecord runs(RunHistory runs) {
+        PingHistory pings = runs.pings();
         RunsRecord.Builder record = RunsRecord.newBuilder().setLog(pings.log()).setOutput(pings.output());
         pings.ended().forEach(run -> record.addPings(run(run)));
         pings.open()
@@ -96,35 +96,35 @@ final class RunRecords {
         return record.build();
     }
 
-    static Runs runsOf(RunsRecord record) {
-        return new Runs(
-                new Pings(
+    static RunHistory runsOf(RunsRecord record) {
+        return new RunHistory(
+                new PingHistory(
                         record.getPingsList().stream().map(RunRecords::runOf).toList(),
                         record.getOpenList().stream()
-                                .map(start -> new Pings.Start(start.getTimeNanos(), start.getId(), start.getHost()))
+                                .map(start -> new PingHistory.Start(start.getTimeNanos(), start.getId(), start.getHost()))
                                 .toList(),
                         record.getLog(),
                         record.getOutput()),
                 record.getPushesList().stream().map(RunRecords::runOf).toList(),
                 record.hasTimes() ? Optional.of(jobOf(record.getTimes())) : Optional.empty(),
-                new Processes(record.getProcessesList().stream()
+                new ProcessHistory(record.getProcessesList().stream()
                         .map(RunRecords::runOf)
                         .toList()),
                 record.getWarningsList().stream()
-                        .map(each -> new Runs.Warned(PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
+                        .map(each -> new RunHistory.Warned(PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
                         .toList(),
                 record.hasStated() ? Optional.of(statedOf(record.getStated())) : Optional.empty());
     }
 
-    private static StatedSettings statedOf(RunsRecord.Stated record) {
-        return new StatedSettings(
+    private static PingSettings statedOf(RunsRecord.Stated record) {
+        return new PingSettings(
                 RulesCodec.decodeSettings(record.getSettings()),
                 record.getSource(),
                 record.getSinceNanos(),
                 record.getLatestNanos());
     }
 
-    static byte[] ledger(Ledger ledger) {
+    static byte[] ledger(JobRunCounters ledger) {
         LedgerRecord.Builder record = LedgerRecord.newBuilder()
                 .addAllCounts(ledger.counts())
                 .setLongestSeconds(ledger.longestSeconds())
@@ -142,23 +142,23 @@ final class RunRecords {
         return record.build().toByteArray();
     }
 
-    static Ledger ledgerOf(byte[] value) throws InvalidProtocolBufferException {
+    static JobRunCounters ledgerOf(byte[] value) throws InvalidProtocolBufferException {
         LedgerRecord record = LedgerRecord.parseFrom(value);
-        List<Ledger.Open> open = new ArrayList<>();
+        List<JobRunCounters.Open> open = new ArrayList<>();
         for (int i = 0; i < record.getOpenCount(); i += 3) {
-            open.add(new Ledger.Open(
+            open.add(new JobRunCounters.Open(
                     record.getOpen(i),
                     record.getOpen(i + 1),
-                    List.of(Ledger.Result.values()).get((int) record.getOpen(i + 2))));
+                    List.of(JobRunCounters.Result.values()).get((int) record.getOpen(i + 2))));
         }
-        return new Ledger(
+        return new JobRunCounters(
                 List.copyOf(record.getCountsList()),
                 List.copyOf(open),
                 record.getLongestSeconds(),
                 record.getFailedAtNanos(),
                 record.getHasPinged(),
                 record.hasSettings()
-                        ? Optional.of(new Ledger.Description(
+                        ? Optional.of(new JobRunCounters.Description(
                                 RulesCodec.decodeSettings(record.getSettings()),
                                 GroupingKey.decode(record.getGroup().toByteArray()),
                                 record.getSource(),
@@ -182,7 +182,7 @@ final class RunRecords {
     static GroupRecord.Remains remains(DeletedGroup.Remains remains) {
         GroupRecord.Remains.Builder record = GroupRecord.Remains.newBuilder()
                 .setPlace(remains.place().name())
-                .setLedger(ByteString.copyFrom(ledger(Ledger.EMPTY.with(remains.settingsOfJob()))));
+                .setLedger(ByteString.copyFrom(ledger(JobRunCounters.EMPTY.with(remains.settingsOfJob()))));
         remains.refusal().ifPresent(entry -> record.setRefusal(ByteString.copyFrom(refused(entry))));
         return record.build();
     }

@@ -8,11 +8,11 @@ import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,7 +60,7 @@ public final class StoreLoader {
     private GroupStore.Content load() throws IOException {
         advance();
         if (!atRecord) {
-            return new GroupStore.Content(Groups.EMPTY, 0);
+            return new GroupStore.Content(StateView.EMPTY, 0);
         }
         MetaRecord meta = meta(records.key(), records.value());
         return new GroupStore.Content(
@@ -68,7 +68,7 @@ public final class StoreLoader {
     }
 
     /** Returns the position of records that were changed on purpose, with their new state hash. */
-    public static Groups.Position rehash(String name, String clusterId, RecordCursor records) throws IOException {
+    public static StateView.Position rehash(String name, String clusterId, RecordCursor records) throws IOException {
         StoreLoader loader = new StoreLoader(name, clusterId, records);
         loader.advance();
         MetaRecord meta = loader.meta(records.key(), records.value());
@@ -95,7 +95,7 @@ public final class StoreLoader {
      * @param gone the groups that have expired or deleted themselves, and are still expected to run
      * @param settingsOfJobs those that format 8 has stored, by job
      */
-    public record Rest(String rules, List<Group> gone, Map<String, Ledger.Description> settingsOfJobs) {
+    public record Rest(String rules, List<Group> gone, Map<String, JobRunCounters.Description> settingsOfJobs) {
         /** Returns the selected gone groups. A job of which only the settings were left gets an empty one. */
         public List<Group> gone(Predicate<GroupingKey> isSelected, Set<String> storedJobs) {
             List<Group> found =
@@ -103,7 +103,7 @@ public final class StoreLoader {
             Set<String> jobs = new HashSet<>(storedJobs);
             found.forEach(group -> jobs.add(group.key().job()));
             Stream<Group> others = settingsOfJobs.values().stream()
-                    .map(Ledger.Description::key)
+                    .map(JobRunCounters.Description::key)
                     .filter(key -> isSelected.test(key) && !jobs.contains(key.job()))
                     .map(key -> Group.empty(key, 0));
             return Stream.concat(found.stream(), others).toList();
@@ -126,7 +126,7 @@ public final class StoreLoader {
     private Rest readGroups(Consumer<Group> taker) throws IOException {
         String rules = "";
         List<Group> gone = new ArrayList<>();
-        Map<String, Ledger.Description> settings = new TreeMap<>();
+        Map<String, JobRunCounters.Description> settings = new TreeMap<>();
         advance();
         if (atRecord) {
             meta(records.key(), records.value());
@@ -232,8 +232,8 @@ public final class StoreLoader {
                 case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), builder);
                 case StoreKeys.IDEMPOTENCY_KEY -> builder.key(RuleRecords.keyOf(id, records.value()));
                 case StoreKeys.PROPOSER -> builder.proposer(RuleRecords.proposerOf(id, records.value()));
-                case StoreKeys.EXPORTER -> builder.exporter(ExporterRecords.exporterOf(id, records.value()));
-                case StoreKeys.FORGOTTEN -> ExporterRecords.restoreForgotten(id, records.value(), builder);
+                case StoreKeys.EXPORTER -> builder.exporter(SenderRecords.exporterOf(id, records.value()));
+                case StoreKeys.FORGOTTEN -> SenderRecords.restoreForgotten(id, records.value(), builder);
                 case StoreKeys.MARKS -> builder.marks(Integer.parseInt(id), records.value());
                 case StoreKeys.LEDGER -> builder.ledger(id, RunRecords.ledgerOf(records.value()));
                 case StoreKeys.GONE -> builder.gone(gone());

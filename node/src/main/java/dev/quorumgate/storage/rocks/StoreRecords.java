@@ -10,15 +10,15 @@ import dev.quorumgate.proto.store.ImportedRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.NameRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
-import dev.quorumgate.state.runs.Pace;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunIntervals;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.RecentPushers;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,7 +31,7 @@ final class StoreRecords {
 
     private StoreRecords() {}
 
-    static byte[] meta(int format, int logFormat, String clusterId, long term, Groups.Position position) {
+    static byte[] meta(int format, int logFormat, String clusterId, long term, StateView.Position position) {
         byte[] record = MetaRecord.newBuilder()
                 .setFormatVersion(format)
                 .setLogFormat(logFormat)
@@ -71,16 +71,16 @@ final class StoreRecords {
         return meta;
     }
 
-    static Groups.Position position(MetaRecord meta) {
-        return new Groups.Position(
+    static StateView.Position position(MetaRecord meta) {
+        return new StateView.Position(
                 meta.getAppliedIndex(), meta.getSequence(), meta.getTimeNanos(), meta.getStateHash());
     }
 
-    static byte[] name(SharedFamily named) {
+    static byte[] name(FamilyIndexEntry named) {
         NameRecord.Builder record = NameRecord.newBuilder();
         named.help().ifPresent(record::setHelp);
         named.unit().ifPresent(record::setUnit);
-        for (SharedFamily.Holders holders : named.holders()) {
+        for (FamilyIndexEntry.Holders holders : named.holders()) {
             record.addTypes(
                     HeldType.newBuilder().setType(holders.type().number()).setSince(holders.since()));
         }
@@ -149,8 +149,8 @@ final class StoreRecords {
                 record.getExpired(),
                 record.getHasExports(),
                 record.getRenamed(),
-                record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : Runs.NONE,
-                record.hasPace() ? RunRecords.paceOf(record.getPace()) : Pace.NONE);
+                record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : RunHistory.NONE,
+                record.hasPace() ? RunRecords.paceOf(record.getPace()) : RunIntervals.NONE);
     }
 
     static MetricType type(int number, String name) {

@@ -5,7 +5,7 @@ import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.History;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,14 +35,14 @@ final class ViewWriter {
     }
 
     /** Changes the records of {@code before} into those of {@code after}. If that fails, some of them may have changed. */
-    void write(Groups before, Groups after) throws IOException {
+    void write(StateView before, StateView after) throws IOException {
         try {
             batch.clear();
-            Groups base = before;
+            StateView base = before;
             if (after.byKey().size() < before.byKey().size() / 2) {
                 // one record for the whole range, instead of one for each record that is gone
                 batch.deleteRange(StoreKeys.recordsStart(), StoreKeys.recordsEnd());
-                base = Groups.EMPTY;
+                base = StateView.EMPTY;
             }
             writeChanges(base, after);
             writeHistory(before.history(), after.history());
@@ -62,7 +62,7 @@ final class ViewWriter {
         }
     }
 
-    private void writeChanges(Groups before, Groups after) {
+    private void writeChanges(StateView before, StateView after) {
         after.byName().visitDifferences(before.byName(), (name, old, now) -> {
             if (old == null || now == null || now.differsInRecord(old)) {
                 put(StoreKeys.name(name), now == null ? null : StoreRecords.name(now));
@@ -135,12 +135,12 @@ final class ViewWriter {
                 .visitDifferences(
                         before.byId(),
                         (id, old, now) ->
-                                put(StoreKeys.exporter(id), now == null ? null : ExporterRecords.exporter(now)));
+                                put(StoreKeys.exporter(id), now == null ? null : SenderRecords.exporter(now)));
         after.shares()
                 .visitDifferences(
                         before.shares(),
                         (share, old, now) ->
-                                put(StoreKeys.forgotten(share), now == null ? null : ExporterRecords.forgotten(now)));
+                                put(StoreKeys.forgotten(share), now == null ? null : SenderRecords.forgotten(now)));
     }
 
     private void writeDeleted(byte[] key, @Nullable DeletedGroup old, @Nullable DeletedGroup now) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.admin.service.base.Errors;
-import dev.quorumgate.admin.service.base.PartStream;
-import dev.quorumgate.admin.service.base.RpcBudget;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.ChunkedOutputStream;
+import dev.quorumgate.admin.service.base.BoundedRpcExecutor;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
-import dev.quorumgate.common.grpc.Deadlines;
+import dev.quorumgate.common.grpc.DefaultDeadlineInterceptor;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.BackupPart;
@@ -55,7 +55,7 @@ class BackupCallsTest {
         source.writeTo(out, allowStale);
         return 0;
     });
-    private final RpcBudget budget = new RpcBudget(new Errors(() -> "c1"));
+    private final BoundedRpcExecutor budget = new BoundedRpcExecutor(new GrpcErrors(() -> "c1"));
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
     private Server server;
     private ManagedChannel channel;
@@ -71,7 +71,7 @@ class BackupCallsTest {
                                 budget.streamLong(observer, (timeout, out) -> calls.save(request.getAllowStale(), out));
                             }
                         },
-                        new Deadlines(
+                        new DefaultDeadlineInterceptor(
                                 Map.of(AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), SHORT), clock)))
                 .build()
                 .start();
@@ -92,7 +92,7 @@ class BackupCallsTest {
     void sendsWhatTheSourceWrites() throws IOException {
         source = (out, allowStale) -> {
             out.write(allowStale ? 1 : 0);
-            out.write(new byte[3 * PartStream.PART_BYTES]);
+            out.write(new byte[3 * ChunkedOutputStream.PART_BYTES]);
             out.write(new byte[] {7});
         };
 
@@ -102,7 +102,7 @@ class BackupCallsTest {
         }
 
         byte[] bytes = received.toByteArray();
-        assertThat(bytes).hasSize(3 * PartStream.PART_BYTES + 2);
+        assertThat(bytes).hasSize(3 * ChunkedOutputStream.PART_BYTES + 2);
         assertThat(List.of(bytes[0], bytes[bytes.length - 1])).containsExactly((byte) 1, (byte) 7);
     }
 

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.service;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -57,8 +57,8 @@ public class FakeCluster implements ClusterAdmin {
     private long index = 100;
 
     @Override
-    public Configuration configuration() {
-        return new Configuration(1, members(held.keySet()), members(nonVoters));
+    public ClusterConfiguration configuration() {
+        return new ClusterConfiguration(1, members(held.keySet()), members(nonVoters));
     }
 
     private static List<Member> members(Set<String> names) {

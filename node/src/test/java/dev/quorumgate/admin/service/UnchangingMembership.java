@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
-import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.model.JoiningNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,21 +12,21 @@ import java.util.function.Consumer;
 
 /** Members that must stay as they are: a change fails the test. */
 public final class UnchangingMembership implements Membership {
-    private final List<WaitingNode> waiting = new ArrayList<>();
+    private final List<JoiningNode> waiting = new ArrayList<>();
 
     /** A new node waits to be added. */
     public void waits(Member node) {
-        waiting.add(new WaitingNode(node, Optional.empty(), true, 0));
+        waiting.add(new JoiningNode(node, Optional.empty(), true, 0));
     }
 
     @Override
-    public List<WaitingNode> waiting() {
+    public List<JoiningNode> waiting() {
         return waiting;
     }
 
     @Override
     public CompletableFuture<Long> change(
-            Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
+            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
         throw new AssertionError("the members must not change: " + why);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,11 +30,11 @@ class DataFolderCheckTest {
     @TempDir
     Path path;
 
-    private DataFolder folder;
+    private DataDirectory folder;
 
     @BeforeEach
     void open() throws IOException {
-        folder = DataFolder.open(path);
+        folder = DataDirectory.open(path);
     }
 
     @AfterEach
@@ -44,9 +44,9 @@ class DataFolderCheckTest {
 
     @Test
     void marksTheFolderOfAnAbandonedFirstStartAgain() throws Exception {
-        DataFolder.Identity given = DataFolderCheck.of(folder, flags("n1", MEMBERS));
+        DataDirectory.Identity given = DataFolderCheck.of(folder, flags("n1", MEMBERS));
 
-        DataFolder.Identity taken = DataFolderCheck.of(folder, flags("n1", OTHERS));
+        DataDirectory.Identity taken = DataFolderCheck.of(folder, flags("n1", OTHERS));
 
         assertThat(taken.clusterId()).isNotEqualTo(given.clusterId());
         assertThat(taken.incarnation()).isEqualTo(given.incarnation());
@@ -98,7 +98,7 @@ class DataFolderCheckTest {
                 .hasMessageContaining("or empty the directory");
 
         unpackMemberOfTheFirstVersions(); // its stored configuration has three members
-        folder.mark(DataFolder.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
+        folder.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
 
         assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
@@ -108,7 +108,7 @@ class DataFolderCheckTest {
     /** The disk with its log may just not be mounted. */
     @Test
     void doesNotAdviseToEmptyAUsedFolderWhoseMembersAreUnknown() throws Exception {
-        folder.mark(DataFolder.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "")
+        folder.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "")
                 .founding()
                 .used());
 
@@ -120,9 +120,9 @@ class DataFolderCheckTest {
     /** Raft's leader never forgets the address of an id. */
     @Test
     void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
-        DataFolder.Identity mistaken = DataFolderCheck.of(folder, joining("wrong:9191"));
+        DataDirectory.Identity mistaken = DataFolderCheck.of(folder, joining("wrong:9191"));
 
-        DataFolder.Identity corrected = DataFolderCheck.of(folder, joining("h4:9191"));
+        DataDirectory.Identity corrected = DataFolderCheck.of(folder, joining("h4:9191"));
 
         assertThat(corrected.id()).isNotEqualTo(mistaken.id());
         assertThat(corrected.previousId()).isEmpty();
@@ -133,7 +133,7 @@ class DataFolderCheckTest {
     void opensADataFolderOfTheFirstVersions() throws Exception {
         unpackMemberOfTheFirstVersions();
 
-        DataFolder.Identity known = DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS));
+        DataDirectory.Identity known = DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS));
 
         assertThat(known.clusterId()).isEqualTo(RECORDED_CLUSTER);
         assertThat(known.founded()).isTrue();
@@ -158,7 +158,7 @@ class DataFolderCheckTest {
     @Test
     void restartsAfterAFirstStartThatFailedBeforeRaft() throws Exception {
         NodeConfig.Cluster alone = NodeConfigReader.read(List.of(), Map.of()).cluster();
-        DataFolder.Identity first = DataFolderCheck.of(folder, alone);
+        DataDirectory.Identity first = DataFolderCheck.of(folder, alone);
 
         assertThat(DataFolderCheck.of(folder, alone)).isEqualTo(first);
     }
@@ -192,8 +192,8 @@ class DataFolderCheckTest {
                 .cluster();
     }
 
-    private static DataFolder.Identity restored() {
-        return DataFolder.Identity.restored("n1", "c1", "i1", MEMBERS);
+    private static DataDirectory.Identity restored() {
+        return DataDirectory.Identity.restored("n1", "c1", "i1", MEMBERS);
     }
 
     private static NodeConfig.Cluster flags(String node, String members) throws Exception {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.http.TestServer;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import org.junit.jupiter.api.Test;
 
 class WarmUpTest {
@@ -13,7 +13,7 @@ class WarmUpTest {
     @Test
     void itsPushesAreAppliedAndLeaveNoTraceInTheNode() throws Exception {
         try (TestServer node = TestServer.with().start()) {
-            Groups scratch = new WarmUp(node.services, WITHOUT_LAUNCHER).run();
+            StateView scratch = new WarmUp(node.services, WITHOUT_LAUNCHER).run();
 
             assertThat(scratch.byKey().size()).isEqualTo(WarmUp.GROUPS);
             assertThat(scratch.seriesCount()).isGreaterThanOrEqualTo(4 * WarmUp.GROUPS);

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.leader;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
@@ -22,7 +22,7 @@ final class FakePeers implements ClusterPeers {
 
     final List<Request> pending = new ArrayList<>();
     final List<String> transfers = new ArrayList<>();
-    Configuration members = SampleReport.MEMBERS;
+    ClusterConfiguration members = SampleReport.MEMBERS;
     boolean leads = true;
     long term = 7;
     boolean isDrained;

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: operators see the reports of all members of the newest configuration, and the reason for each missing report. */
 class ClusterViewTest {
-    private static final Configuration OLDER =
-            new Configuration(1, List.of(SampleReport.member("n1"), SampleReport.member("n2")), List.of());
+    private static final ClusterConfiguration OLDER =
+            new ClusterConfiguration(1, List.of(SampleReport.member("n1"), SampleReport.member("n2")), List.of());
 
     private final List<String> asked = new ArrayList<>();
 
@@ -95,7 +95,7 @@ class ClusterViewTest {
         asked.add(member.name());
         SampleReport answer = answers.get(member.name());
         return answer == null
-                ? CompletableFuture.failedFuture(new SilentMemberException(
+                ? CompletableFuture.failedFuture(new MemberUnreachableException(
                         member.name(), member.adminAddress(), "no response from " + member.name()))
                 : CompletableFuture.completedFuture(answer.build());
     }

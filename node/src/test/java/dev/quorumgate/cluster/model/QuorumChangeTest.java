@@ -70,8 +70,8 @@ class QuorumChangeTest {
                 voter -> !before.contains("(" + voter + ")") && !after.contains("(" + voter + ")"));
     }
 
-    private static Configuration configuration(String voters) {
-        return new Configuration(
+    private static ClusterConfiguration configuration(String voters) {
+        return new ClusterConfiguration(
                 1,
                 Arrays.stream(voters.replaceAll("[()]", "").split(" "))
                         .filter(name -> !name.isEmpty())

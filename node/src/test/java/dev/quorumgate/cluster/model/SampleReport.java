@@ -9,8 +9,8 @@ import java.util.List;
 
 /** What a node of a cluster of three voters and a non-voter says of itself, where n2 leads. */
 public final class SampleReport {
-    public static final Configuration MEMBERS =
-            new Configuration(3, List.of(member("n1"), member("n2"), member("n3")), List.of(member("n4")));
+    public static final ClusterConfiguration MEMBERS =
+            new ClusterConfiguration(3, List.of(member("n1"), member("n2"), member("n3")), List.of(member("n4")));
 
     private final dev.quorumgate.proto.admin.NodeReport.Builder message;
 
@@ -43,7 +43,7 @@ public final class SampleReport {
         return new Member(NodeId.of(name), name + ".host:9191", name + ".host:9192");
     }
 
-    public SampleReport configuration(Configuration other) {
+    public SampleReport configuration(ClusterConfiguration other) {
         message.setConfigurationIndex(other.index()).clearVoters().clearNonVoters();
         other.voters().forEach(voter -> message.addVoters(voter.toMessage()));
         other.nonVoters().forEach(member -> message.addNonVoters(member.toMessage()));

@@ -26,7 +26,7 @@ import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidSelectorException;
 import dev.quorumgate.state.select.LabelMatcher;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,14 +53,14 @@ final class FormatsHistory {
 
     private final List<Batch> batches = new ArrayList<>();
 
-    private Groups view = Groups.EMPTY;
+    private StateView view = StateView.EMPTY;
 
     private FormatsHistory() {}
 
     static List<Batch> batches() throws Exception {
         FormatsHistory history = new FormatsHistory();
         // The newest format begins with the state of an older one.
-        history.addAll(new RandomRuleLog(10, Groups.EMPTY).batches(40));
+        history.addAll(new RandomRuleLog(10, StateView.EMPTY).batches(40));
         history.add(new Command.SetRules(Rules.NONE), new Command.Wipe());
         history.addAll(new RandomExports(15, true).batches(120));
         history.addAll(new RandomRunLog(16).batches(300));

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: the README's three guarantees hold. {@code IsolationTest} covers a member that is degraded instead of down. */
+/** Goal: the README's three guarantees hold. {@code SelfFencingTest} covers a member that is degraded instead of down. */
 @Tag("slow")
 class GuaranteesTest {
     @AutoClose
@@ -73,7 +73,7 @@ class GuaranteesTest {
 
         cluster.stop(followers.get(1));
 
-        CompletableFuture<Groups> read = cluster.node(leader).linearizable();
+        CompletableFuture<StateView> read = cluster.node(leader).linearizable();
         await().during(Duration.ofSeconds(1)).until(() -> !read.isDone() || read.isCompletedExceptionally());
     }
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
-import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.FencingState;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
@@ -45,7 +45,7 @@ public final class LocalCluster implements AutoCloseable {
     public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path directory;
-    private final Members founders;
+    private final InitialMembers founders;
     private final Map<String, RaftNode> nodes = new ConcurrentHashMap<>();
     private final Map<NodeId, List<String>> faults = new ConcurrentHashMap<>();
     private volatile boolean dropsRemovalNotices;
@@ -55,7 +55,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Creates the members n1, n2 and so on, without starting them. */
     public LocalCluster(Path directory, int size) {
         this.directory = directory;
-        this.founders = new Members(IntStream.rangeClosed(1, size)
+        this.founders = new InitialMembers(IntStream.rangeClosed(1, size)
                 .mapToObj(i -> TestSettings.member("n" + i))
                 .toList());
     }
@@ -76,7 +76,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    public Members founders() {
+    public InitialMembers founders() {
         return founders;
     }
 
@@ -127,7 +127,7 @@ public final class LocalCluster implements AutoCloseable {
         Member member = TestSettings.member("%s~%08d".formatted(name, ++newcomers));
         start(new TestSettings(member, storage(member)).joins(RaftSettings.JoinState.JOINING));
         assertThat(announce(member, Optional.empty()).hasWaiting()).isTrue();
-        assertThat(node(leader()).waiting()).extracting(WaitingNode::node).contains(member);
+        assertThat(node(leader()).waiting()).extracting(JoiningNode::node).contains(member);
         return member;
     }
 
@@ -144,11 +144,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Changes the membership, and returns the log index of the change. */
-    public long change(Configuration to) throws Exception {
+    public long change(ClusterConfiguration to) throws Exception {
         return resultOf(node(leader()).change(members(), to, "test", progress -> {}));
     }
 
-    public Configuration members() {
+    public ClusterConfiguration members() {
         return node(leader()).configuration();
     }
 
@@ -208,8 +208,8 @@ public final class LocalCluster implements AutoCloseable {
 
     public void stepAside(Member member) {
         node(member)
-                .setParticipation(new Participation(
-                        Optional.of(Participation.Impairment.forwardingPushes("test")),
+                .setParticipation(new FencingState(
+                        Optional.of(FencingState.Impairment.forwardingPushes("test")),
                         true,
                         Set.of(),
                         Duration.ZERO,
@@ -218,7 +218,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public void comeBack(Member member) {
-        node(member).setParticipation(Participation.FULL);
+        node(member).setParticipation(FencingState.FULL);
     }
 
     public void dropRemovalNotices() {

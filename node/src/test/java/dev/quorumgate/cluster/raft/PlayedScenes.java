@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.state.apply.LogTap;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -70,7 +70,7 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
     /** A log that begins with an empty view. */
     record Scene(String name, List<Batch> batches) {}
 
-    private record Open(Scene scene, Groups.Position end) {}
+    private record Open(Scene scene, StateView.Position end) {}
 
     private PlayedScenes() {}
 
@@ -110,9 +110,9 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
 
     /** A scene ends where its test goes on with a view from elsewhere. */
     @Override
-    public synchronized void applied(Object owner, Groups before, Batch batch, Groups after) {
+    public synchronized void applied(Object owner, StateView before, Batch batch, StateView after) {
         Open open = byOwner.remove(owner);
-        if (before.position().equals(Groups.EMPTY.position())) {
+        if (before.position().equals(StateView.EMPTY.position())) {
             open = new Open(new Scene(test, new ArrayList<>()), before.position());
             scenes.add(open.scene());
         }

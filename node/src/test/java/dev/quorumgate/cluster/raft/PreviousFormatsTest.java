@@ -6,7 +6,7 @@ import dev.quorumgate.proto.log.Command;
 import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -68,7 +68,7 @@ class PreviousFormatsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("versionsWithScenes")
     void recordedScenesGiveTheirRecordedResultsAndTheRecordedStore(Path version) throws IOException {
-        Groups last = Groups.EMPTY;
+        StateView last = StateView.EMPTY;
         for (Recording scene : Recording.readScenes(version)) {
             last = scene.replay();
         }
@@ -90,7 +90,7 @@ class PreviousFormatsTest {
                 .isEmpty();
     }
 
-    private void assertStoreHas(Path checkpoint, Groups groups) throws IOException {
+    private void assertStoreHas(Path checkpoint, StateView groups) throws IOException {
         WorkingCopy.make(Optional.of(checkpoint), temp.resolve("live"));
 
         try (GroupStore store = GroupStore.open(temp.resolve("live"), CLUSTER)) {

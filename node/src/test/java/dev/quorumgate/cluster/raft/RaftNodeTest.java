@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
@@ -19,7 +19,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
@@ -88,7 +88,7 @@ class RaftNodeTest {
 
     @Test
     void takesItsMembersFromTheLogNotFromItsFlags() throws Exception {
-        Configuration founded = status().members();
+        ClusterConfiguration founded = status().members();
 
         restart(20_000); // on another port
 
@@ -254,7 +254,7 @@ class RaftNodeTest {
     void keepsAPinnedSnapshotWhenNewerOnesAreTaken() throws Exception {
         restart(20);
         fill(2);
-        Groups pinnedView = read();
+        StateView pinnedView = read();
         try (PinnedSnapshot pinned = node.pinSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS), false)) {
             fill(3);
             fill(4);
@@ -264,7 +264,7 @@ class RaftNodeTest {
             assertThat(pinned.about().position()).isEqualTo(pinnedView.position());
             assertThat(pinned.groups()).isEqualTo(pinnedView.byKey().size());
             assertThat(pinned.series()).isEqualTo(pinnedView.seriesCount());
-            Groups read =
+            StateView read =
                     StoreLoader.load("it", CLUSTER.toString(), pinned.records()).groups();
             assertThat(Views.dump(read)).isEqualTo(Views.dump(pinnedView));
         }
@@ -416,7 +416,7 @@ class RaftNodeTest {
         return node.status().orElseThrow();
     }
 
-    private Groups read() throws Exception {
+    private StateView read() throws Exception {
         return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 

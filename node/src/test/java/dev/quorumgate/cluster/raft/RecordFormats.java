@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class RecordFormats {
     @Test
     void recordsScenes() throws IOException {
         Path store = unused(PreviousFormatsTest.STORE_OF_SCENES);
-        Groups last = Groups.EMPTY;
+        StateView last = StateView.EMPTY;
         try (OutputStream entries = compressed(Recording.SCENES + Recording.ENTRIES);
                 Writer states = new OutputStreamWriter(
                         compressed(Recording.SCENES + Recording.STATES), StandardCharsets.UTF_8)) {
@@ -70,11 +70,11 @@ class RecordFormats {
     }
 
     /** Returns the view after the log. */
-    private static Groups write(List<Batch> log, OutputStream entries, Writer states) throws IOException {
-        Groups groups = Groups.EMPTY;
+    private static StateView write(List<Batch> log, OutputStream entries, Writer states) throws IOException {
+        StateView groups = StateView.EMPTY;
         for (Batch batch : log) {
             encode(batch).writeDelimitedTo(entries);
-            Transition step = CommandExecutor.apply(groups, batch);
+            StateTransition step = CommandExecutor.apply(groups, batch);
             groups = step.next();
             states.write(Recording.state(step) + "\n");
         }
@@ -95,7 +95,7 @@ class RecordFormats {
         return entry.build();
     }
 
-    private static void checkpoint(Groups groups, Path target) throws IOException {
+    private static void checkpoint(StateView groups, Path target) throws IOException {
         try (GroupStore store = GroupStore.open(Files.createTempDirectory("formats"), PreviousFormatsTest.CLUSTER)) {
             store.load();
             store.checkpoint(groups, PreviousFormatsTest.TERM, target);

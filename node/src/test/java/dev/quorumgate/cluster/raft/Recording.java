@@ -7,9 +7,9 @@ import com.google.protobuf.Message;
 import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.proto.log.Outcomes;
 import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
 import java.io.IOException;
@@ -86,12 +86,12 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
     }
 
     /** Applies all entries, and returns the last view. It fails the test at the first result that differs from the recorded one. */
-    Groups replay() throws IOException {
+    StateView replay() throws IOException {
         assertThat(entries).hasSameSizeAs(states).isNotEmpty();
         boolean hasSteps = states.get(0).split(" ", -1).length == FIELDS_WITH_STEPS;
-        Groups view = Groups.EMPTY;
+        StateView view = StateView.EMPTY;
         for (int i = 0; i < entries.size(); i++) {
-            Transition step = CommandExecutor.apply(view, batch(i));
+            StateTransition step = CommandExecutor.apply(view, batch(i));
             assertThat(hasSteps ? state(step) : line(step.next(), OutcomeCodec.encode(step.outcomes())))
                     .as("line %d of %s", i + 1, name)
                     .isEqualTo(states.get(i));
@@ -101,15 +101,15 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
     }
 
     /** Returns the line for an entry. It leaves out the texts of the outcomes, which later versions may improve. */
-    static String state(Transition step) throws IOException {
+    static String state(StateTransition step) throws IOException {
         return line(
                         step.next(),
                         withoutTexts(Outcomes.parseFrom(OutcomeCodec.encode(step.outcomes())))
                                 .toByteString()) + " " + step.steps();
     }
 
-    private static String line(Groups view, ByteString outcomes) {
-        Groups.Position at = view.position();
+    private static String line(StateView view, ByteString outcomes) {
+        StateView.Position at = view.position();
         return at.appliedIndex() + " " + at.sequence() + " " + at.timeNanos() + " "
                 + HexFormat.of().toHexDigits(at.comparableHash()) + " " + view.seriesCount() + " "
                 + HexFormat.of().formatHex(outcomes.toByteArray());

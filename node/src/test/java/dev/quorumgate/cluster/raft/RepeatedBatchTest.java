@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class RepeatedBatchTest {
                                 TestRules.put(TestPushes.key("a"), "c_total 1\n"))
                         .map(CommandCodec::encode)
                         .toList()));
-        Groups.Position once;
+        StateView.Position once;
         try (TestNode node = TestNode.start(storage, cluster, 20_000)) {
             await().until(() -> node.propose(batch) instanceof ProposeResult.Applied);
             once = node.read().position();

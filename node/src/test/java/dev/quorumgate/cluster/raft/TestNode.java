@@ -10,7 +10,7 @@ import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.Proposal;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.Closeable;
@@ -82,7 +82,7 @@ public final class TestNode implements Closeable {
         return node.propose(proposal, Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    public Groups read() throws Exception {
+    public StateView read() throws Exception {
         return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 

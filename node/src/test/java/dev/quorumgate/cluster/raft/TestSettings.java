@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.storage.folder.NodeId;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ public final class TestSettings {
 
     private final Member self;
     private final Path storage;
-    private Optional<Members> founders;
+    private Optional<InitialMembers> founders;
     private RaftSettings.JoinState joinState = RaftSettings.JoinState.MEMBER;
     private Duration electionTimeout = Duration.ofMillis(500);
     private long snapshotEntries = 20_000;
@@ -25,7 +25,7 @@ public final class TestSettings {
     public TestSettings(Member self, Path storage) {
         this.self = self;
         this.storage = storage;
-        this.founders = Optional.of(new Members(List.of(self)));
+        this.founders = Optional.of(new InitialMembers(List.of(self)));
     }
 
     /** Returns a member with free loopback ports. */
@@ -33,7 +33,7 @@ public final class TestSettings {
         return new Member(NodeId.of(id), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:" + FreePorts.take());
     }
 
-    public TestSettings founders(Members members) {
+    public TestSettings founders(InitialMembers members) {
         founders = Optional.of(members);
         return this;
     }

@@ -13,7 +13,7 @@ import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.rocks.GroupStore;
@@ -58,7 +58,7 @@ class BackupRewindTest {
                 .plusNanos(log.get(log.size() - 1).proposedAtNanos())
                 .plus(Duration.ofDays(400));
 
-        Groups rewound =
+        StateView rewound =
                 rewound(replayed(log, ChronoUnit.NANOS.between(Instant.EPOCH, now.plus(Duration.ofDays(30)))), now);
 
         assertThat(Instant.EPOCH.plusNanos(rewound.position().timeNanos())).isBetween(now.minusSeconds(1), now);
@@ -67,7 +67,7 @@ class BackupRewindTest {
 
     @Test
     void keepsTotalsLevelsAndAgesAsIfTheClockHadBeenRight() throws IOException {
-        Groups rewound = rewound(sceneAt(FUTURE), NOW);
+        StateView rewound = rewound(sceneAt(FUTURE), NOW);
 
         assertSame(rewound, sceneAt(Instant.EPOCH.plusNanos(rewound.position().timeNanos())), "source=[\\d.:]+");
     }
@@ -93,9 +93,9 @@ class BackupRewindTest {
                 scene.at(NOW.minusSeconds(600)).get("/ping/job/" + ping);
             }
             scene.at(FUTURE).get("/ping/job/ended/0");
-            Groups ahead = scene.server.log.latest();
+            StateView ahead = scene.server.log.latest();
 
-            Groups rewound = rewound(ahead, NOW);
+            StateView rewound = rewound(ahead, NOW);
 
             Group ended = Objects.requireNonNull(rewound.byKey().get(GroupingKey.ofJob("ended")));
             assertThat(ended.pace().longestPauseSeconds()).isEqualTo(600);
@@ -106,14 +106,14 @@ class BackupRewindTest {
         }
     }
 
-    private static void assertSame(Groups actual, Groups expected, String ignored) {
-        Function<Groups, List<String>> lines = view -> Views.dump(view).stream()
+    private static void assertSame(StateView actual, StateView expected, String ignored) {
+        Function<StateView, List<String>> lines = view -> Views.dump(view).stream()
                 .map(line -> line.replaceAll("stateHash=-?\\d+|" + ignored, ""))
                 .toList();
         assertThat(lines.apply(actual)).containsExactlyElementsOf(lines.apply(expected));
     }
 
-    private static Groups sceneAt(Instant time) throws IOException {
+    private static StateView sceneAt(Instant time) throws IOException {
         try (JobScene scene = new JobScene(TestServer.with())) {
             push(scene.at(NOW.minusSeconds(60)), "earlier", "a 1\n");
             TestServer server = scene.at(time);
@@ -141,9 +141,9 @@ class BackupRewindTest {
     }
 
     /** The first entry freezes cluster time. */
-    private static Groups replayed(List<Batch> log, long timeNanos) {
-        Groups groups = CommandExecutor.apply(
-                        Groups.EMPTY, new Batch(0, timeNanos, List.of(), LogFormat.READ_BY_ALL, OptionalLong.empty()))
+    private static StateView replayed(List<Batch> log, long timeNanos) {
+        StateView groups = CommandExecutor.apply(
+                        StateView.EMPTY, new Batch(0, timeNanos, List.of(), LogFormat.READ_BY_ALL, OptionalLong.empty()))
                 .next()
                 .at(-1);
         for (Batch batch : log) {
@@ -152,7 +152,7 @@ class BackupRewindTest {
         return groups;
     }
 
-    private Groups rewound(Groups groups, Instant now) throws IOException {
+    private StateView rewound(StateView groups, Instant now) throws IOException {
         Path file = temp.resolve("ahead.qgb");
         Backups.write(groups, file);
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.recovery;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import dev.quorumgate.storage.rocks.GroupStore;
@@ -25,8 +25,8 @@ final class Backups {
     private Backups() {}
 
     /** What a node holds after the log of {@code seed}. */
-    static Groups stored(int seed) {
-        Groups groups = Groups.EMPTY;
+    static StateView stored(int seed) {
+        StateView groups = StateView.EMPTY;
         for (Batch batch : log(seed)) {
             groups = CommandExecutor.apply(groups, batch).next();
         }
@@ -42,7 +42,7 @@ final class Backups {
         write(stored(seed), file);
     }
 
-    static void write(Groups groups, Path file) throws IOException {
+    static void write(StateView groups, Path file) throws IOException {
         write(
                 groups,
                 file,
@@ -64,7 +64,7 @@ final class Backups {
     }
 
     /** Writes a backup of that which says that it is of something else. */
-    static void write(Groups groups, Path file, BackupManifest manifest) throws IOException {
+    static void write(StateView groups, Path file, BackupManifest manifest) throws IOException {
         Path scratch = Files.createTempDirectory(file.getParent(), "scratch");
         Path checkpoint = scratch.resolve("checkpoint");
         try (GroupStore store = GroupStore.open(scratch.resolve("live"), CLUSTER)) {

@@ -31,8 +31,8 @@ class PreviousBackupsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("versions")
     void restoresABackupUnchanged(Path version) throws IOException {
-        Restore restore =
-                Restore.alone(version.resolve("backup.qgb"), temp.resolve("data"), new Member("n1", "127.0.0.1", 1, 2));
+        BackupRestorer restore =
+                BackupRestorer.alone(version.resolve("backup.qgb"), temp.resolve("data"), new Member("n1", "127.0.0.1", 1, 2));
 
         restore.run(); // and reads what it has written
 

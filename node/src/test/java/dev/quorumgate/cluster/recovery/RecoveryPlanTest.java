@@ -3,10 +3,10 @@ package dev.quorumgate.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.folder.NodeId;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,7 +104,7 @@ class RecoveryPlanTest {
     /** n4 is to take the place of n3: n2 and n3 may have agreed without ever having heard of that. */
     @Test
     void asksOldAndNewVotersDuringAChange() throws Exception {
-        Configuration exchange = new Configuration(99, members("n1", "n2", "n4"), List.of(), members("n1", "n2", "n3"));
+        ClusterConfiguration exchange = new ClusterConfiguration(99, members("n1", "n2", "n4"), List.of(), members("n1", "n2", "n3"));
 
         RecoveryPlan plan = plan(
                 withConfiguration(survey("n1", 3, 100), exchange), withConfiguration(survey("n4", 3, 99), exchange));
@@ -122,7 +122,7 @@ class RecoveryPlanTest {
     @Test
     void refusesFoldersOfDifferentClusters() {
         FolderSummary other = survey("n2", 3, 100);
-        DataFolder.Identity foreign = new DataFolder.Identity("n2", "c2", "i", "", true);
+        DataDirectory.Identity foreign = new DataDirectory.Identity("n2", "c2", "i", "", true);
 
         assertThatThrownBy(() -> plan(survey("n1", 3, 1), withIdentity(other, foreign)))
                 .isInstanceOf(RefusedForSafetyException.class)
@@ -142,11 +142,11 @@ class RecoveryPlanTest {
     private static FolderSummary survey(String node, long term, long index, List<String> voters, List<String> damage) {
         return new FolderSummary(
                 Path.of("/data", node),
-                new DataFolder.Identity(node, "c1", "i-" + node, "", true),
+                new DataDirectory.Identity(node, "c1", "i-" + node, "", true),
                 OptionalLong.of(term),
                 OptionalLong.empty(),
                 new LogPosition(term, index),
-                new Configuration(1, members(voters.toArray(String[]::new)), List.of()),
+                new ClusterConfiguration(1, members(voters.toArray(String[]::new)), List.of()),
                 new FolderSummary.Contents(1, 2, 3),
                 damage,
                 ApplyFaults.NONE);
@@ -160,10 +160,10 @@ class RecoveryPlanTest {
 
     private static FolderSummary withConfigurationAt(FolderSummary survey, long index) {
         return withConfiguration(
-                survey, new Configuration(index, survey.configuration().voters(), List.of()));
+                survey, new ClusterConfiguration(index, survey.configuration().voters(), List.of()));
     }
 
-    private static FolderSummary withConfiguration(FolderSummary survey, Configuration configuration) {
+    private static FolderSummary withConfiguration(FolderSummary survey, ClusterConfiguration configuration) {
         return new FolderSummary(
                 survey.folder(),
                 survey.identity(),
@@ -176,7 +176,7 @@ class RecoveryPlanTest {
                 ApplyFaults.NONE);
     }
 
-    private static FolderSummary withIdentity(FolderSummary survey, DataFolder.Identity identity) {
+    private static FolderSummary withIdentity(FolderSummary survey, DataDirectory.Identity identity) {
         return new FolderSummary(
                 survey.folder(),
                 identity,

@@ -9,10 +9,10 @@ import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.TestNode;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.backup.DamagedBackupException;
-import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataDirectory;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -49,7 +49,7 @@ class RecoveryTest {
     Path folder;
 
     private Path data;
-    private Groups last = Groups.EMPTY;
+    private StateView last = StateView.EMPTY;
 
     @BeforeEach
     void leaveAFolder() throws Exception {
@@ -163,8 +163,8 @@ class RecoveryTest {
     void movesTheTargetOfALink() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("link"), data);
 
-        try (SurvivingFolders survivors = SurvivingFolders.take(List.of(link))) {
-            new Recovery(survivors.plan(), "test", NOW).apply((file, storage) -> Restore.alone(file, storage, MEMBER));
+        try (RecoverySources survivors = RecoverySources.take(List.of(link))) {
+            new Recovery(survivors.plan(), "test", NOW).apply((file, storage) -> BackupRestorer.alone(file, storage, MEMBER));
         }
 
         assertThat(link).isSymbolicLink();
@@ -183,8 +183,8 @@ class RecoveryTest {
 
     @Test
     void doesNotCountAFolderThatWasNeverUsed() throws Exception {
-        try (DataFolder opened = DataFolder.open(data)) {
-            opened.mark(DataFolder.Identity.fresh("n1", CLUSTER.toString(), "i2", ""));
+        try (DataDirectory opened = DataDirectory.open(data)) {
+            opened.mark(DataDirectory.Identity.fresh("n1", CLUSTER.toString(), "i2", ""));
         }
 
         RecoveryPlan plan = plan();
@@ -297,8 +297,8 @@ class RecoveryTest {
 
     @Test
     void refusesAFolderInUse() throws Exception {
-        try (DataFolder used = DataFolder.open(data)) {
-            assertThatThrownBy(() -> SurvivingFolders.take(List.of(used.path())))
+        try (DataDirectory used = DataDirectory.open(data)) {
+            assertThatThrownBy(() -> RecoverySources.take(List.of(used.path())))
                     .isInstanceOf(RefusedForSafetyException.class)
                     .hasMessageContaining(
                             "is in use by process " + ProcessHandle.current().pid());
@@ -375,7 +375,7 @@ class RecoveryTest {
     }
 
     private RecoveryPlan plan() throws IOException {
-        try (SurvivingFolders survivors = SurvivingFolders.take(List.of(data))) {
+        try (RecoverySources survivors = RecoverySources.take(List.of(data))) {
             return survivors.plan();
         }
     }
@@ -389,9 +389,9 @@ class RecoveryTest {
     }
 
     private Recovery.Done recover(Mishap mishap) throws IOException {
-        try (SurvivingFolders survivors = SurvivingFolders.take(List.of(data))) {
+        try (RecoverySources survivors = RecoverySources.take(List.of(data))) {
             return new Recovery(survivors.plan(), "test", NOW).apply((file, storage) -> {
-                Restore restore = Restore.alone(file, storage, MEMBER);
+                BackupRestorer restore = BackupRestorer.alone(file, storage, MEMBER);
                 mishap.happenTo(file);
                 return restore;
             });
@@ -406,12 +406,12 @@ class RecoveryTest {
     }
 
     private static void mark(Path path, String clusterId) throws IOException {
-        try (DataFolder opened = DataFolder.open(path)) {
-            opened.mark(DataFolder.Identity.fresh("n1", clusterId, "i1", "").founding());
+        try (DataDirectory opened = DataDirectory.open(path)) {
+            opened.mark(DataDirectory.Identity.fresh("n1", clusterId, "i1", "").founding());
         }
     }
 
-    private static List<String> withoutIndex(Groups groups) {
+    private static List<String> withoutIndex(StateView groups) {
         List<String> lines = Views.dump(groups);
         return lines.subList(1, lines.size());
     }

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -36,8 +36,8 @@ class SkippingExecutorTest {
         Batch rules = entry(1, TestRules.set("rules: [{match: 'job=\"sum\"', aggregate: true}]"));
         SkippingExecutor executor = failingWith(SkippingExecutorTest::bug);
 
-        Groups view = executor.apply(
-                Groups.EMPTY,
+        StateView view = executor.apply(
+                StateView.EMPTY,
                 List.of(
                         rules,
                         new Batch(
@@ -46,16 +46,16 @@ class SkippingExecutorTest {
                                 3, 3, commands, LogFormat.NEWEST, OptionalLong.empty(), TableQuota.UNLIMITED, origins),
                         entry(4, push("later"))));
 
-        Groups expected = failingWith(SkippingExecutorTest::bug)
+        StateView expected = failingWith(SkippingExecutorTest::bug)
                 .apply(
-                        Groups.EMPTY,
+                        StateView.EMPTY,
                         List.of(rules, entry(2, push("other"), push("sum"), push("sum"), push("other"), push("sum"))));
         GroupingKey sum = GroupingKey.ofJob("sum");
         assertThat(view.digest(sum)).isNotZero().isEqualTo(expected.digest(sum));
         assertThat(view.hasJob("later")).isTrue();
         ApplyFaults faults = executor.faults(view, Instant.EPOCH);
         assertThat(faults.remaining()).isEmpty();
-        assertThat(faults.skipped()).extracting(Skipped::users).containsExactly(List.of("alice"), List.of());
+        assertThat(faults.skipped()).extracting(SkippedCommand::users).containsExactly(List.of("alice"), List.of());
         assertThat(faults.skipped()).allSatisfy(each -> {
             assertThat(each.index()).isEqualTo(2);
             assertThat(each.time()).isEqualTo(Instant.EPOCH.plusNanos(2));
@@ -70,16 +70,16 @@ class SkippingExecutorTest {
         Batch entry = entry(1, new Command.PushGroups(List.of(push("good"), push("bad"))));
         SkippingExecutor executor = failingWith(SkippingExecutorTest::bug);
 
-        Groups view = executor.apply(Groups.EMPTY, List.of(entry));
+        StateView view = executor.apply(StateView.EMPTY, List.of(entry));
 
         assertThat(view.hasJob("good")).isFalse();
         assertThat(view.position().sequence())
-                .isEqualTo(CommandExecutor.apply(Groups.EMPTY, entry)
+                .isEqualTo(CommandExecutor.apply(StateView.EMPTY, entry)
                         .next()
                         .position()
                         .sequence());
         assertThat(executor.faults(view, Instant.EPOCH).skipped())
-                .flatExtracting(Skipped::groups)
+                .flatExtracting(SkippedCommand::groups)
                 .containsExactly("{job=\"good\"}", "{job=\"bad\"}");
     }
 
@@ -93,8 +93,8 @@ class SkippingExecutorTest {
             throw new OutOfMemoryError();
         });
 
-        assertThat(overflowing.apply(Groups.EMPTY, log).hasJob("good")).isTrue();
-        assertThatThrownBy(() -> tooSmall.apply(Groups.EMPTY, log)).isInstanceOf(OutOfMemoryError.class);
+        assertThat(overflowing.apply(StateView.EMPTY, log).hasJob("good")).isTrue();
+        assertThatThrownBy(() -> tooSmall.apply(StateView.EMPTY, log)).isInstanceOf(OutOfMemoryError.class);
     }
 
     @Test
@@ -103,7 +103,7 @@ class SkippingExecutorTest {
             throw new IOException("no space");
         });
 
-        assertThatThrownBy(() -> executor.apply(Groups.EMPTY, List.of(entry(1, push("good")))))
+        assertThatThrownBy(() -> executor.apply(StateView.EMPTY, List.of(entry(1, push("good")))))
                 .hasMessage("no space");
     }
 
@@ -111,18 +111,18 @@ class SkippingExecutorTest {
     void keepsTheCommandsOfAnEntryThatFailsBecauseOfItsTime() throws Exception {
         SkippingExecutor executor = failingIf(view -> view.position().timeNanos() >= 2, SkippingExecutorTest::bug);
 
-        Groups view = executor.apply(Groups.EMPTY, List.of(entry(1, push("a")), entry(2, push("b"))));
+        StateView view = executor.apply(StateView.EMPTY, List.of(entry(1, push("a")), entry(2, push("b"))));
 
         assertThat(view.byKey().size()).isEqualTo(2);
         ApplyFaults faults = executor.faults(view, Instant.EPOCH.plusNanos(3));
-        assertThat(faults.skipped()).extracting(Skipped::kind).containsExactly(Skipped.ENTRY_TIME);
+        assertThat(faults.skipped()).extracting(SkippedCommand::kind).containsExactly(SkippedCommand.ENTRY_TIME);
         assertThat(faults.remaining()).isPresent();
     }
 
     @Test
     void givesUpIfNoEntryCanBeApplied() {
         assertThatThrownBy(() -> failingIf(view -> true, SkippingExecutorTest::bug)
-                        .apply(Groups.EMPTY, List.of(entry(1, push("a")))))
+                        .apply(StateView.EMPTY, List.of(entry(1, push("a")))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("log entry 1 cannot be applied, even without its commands");
     }
@@ -131,10 +131,10 @@ class SkippingExecutorTest {
         return failingIf(view -> view.byKey().get(BAD) != null, fault);
     }
 
-    private static SkippingExecutor failingIf(Predicate<Groups> isBad, Runnable fault) {
+    private static SkippingExecutor failingIf(Predicate<StateView> isBad, Runnable fault) {
         return new SkippingExecutor(
                 (view, entry) -> {
-                    Transition step = CommandExecutor.apply(view, entry);
+                    StateTransition step = CommandExecutor.apply(view, entry);
                     if (isBad.test(step.next())) {
                         fault.run();
                     }

@@ -9,7 +9,7 @@ import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
 import dev.quorumgate.common.tls.TestAuthority;
-import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.proto.admin.StatusRequest;
@@ -191,7 +191,7 @@ class RpcTlsTest {
     }
 
     private Optional<String> reasonOfFailure(Optional<MutualTls> tls) {
-        return TlsRefusals.reason(failure(tls));
+        return HandshakeFailureLogger.reason(failure(tls));
     }
 
     private StatusRuntimeException failure(Optional<MutualTls> tls) {

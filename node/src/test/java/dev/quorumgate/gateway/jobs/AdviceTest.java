@@ -123,6 +123,6 @@ class AdviceTest {
     }
 
     private Job job() {
-        return new JobJudge(replica.view(), Permissions.ALL, now()).job("a").orElseThrow();
+        return new JobEvaluator(replica.view(), Permissions.ALL, now()).job("a").orElseThrow();
     }
 }

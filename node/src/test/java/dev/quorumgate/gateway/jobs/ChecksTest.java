@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.http.JobScene;
@@ -47,7 +47,7 @@ class ChecksTest {
     }
 
     private Job job() {
-        return new JobJudge(server.log.latest(), Permissions.ALL, Instant.now())
+        return new JobEvaluator(server.log.latest(), Permissions.ALL, Instant.now())
                 .job("a")
                 .orElseThrow();
     }
@@ -280,7 +280,7 @@ class ChecksTest {
             scene.export(
                     "service.name=a host.name=db-" + host, Instant.now().minusSeconds(100 - host), Math.min(host, 1));
         }
-        assertThat(job().failure().map(Fault::host)).contains("db-0");
+        assertThat(job().failure().map(FailureCause::host)).contains("db-0");
         assertThat(job().checks().get(0).advice()).isEmpty();
 
         scene.export("service.name=a host.name=db-0", Instant.now(), 1);

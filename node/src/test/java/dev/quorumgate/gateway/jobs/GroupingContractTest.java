@@ -49,7 +49,7 @@ class GroupingContractTest {
     private static List<Object> states(int seed, int spelling, boolean setsRunLabels) {
         List<Object> states = new ArrayList<>();
         new RandomHistory(seed, SPELLINGS.get(spelling), SPELLINGS.get(spelling), setsRunLabels).play(10, judge -> {
-            Verdict verdict = judge.verdict(RandomHistory.JOB);
+            JobEvaluation verdict = judge.verdict(RandomHistory.JOB);
             states.add(verdict.checks().stream()
                     .map(check -> check.check().latest().latestNanos() + " " + verdict.stateOf(check))
                     .sorted()

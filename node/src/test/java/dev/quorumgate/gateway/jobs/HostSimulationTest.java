@@ -71,7 +71,7 @@ class HostSimulationTest {
             replica.pass(Duration.ofHours(9));
             expire();
             replica.restart();
-            Job job = new JobJudge(
+            Job job = new JobEvaluator(
                             replica.view(),
                             Permissions.ALL,
                             Instant.ofEpochSecond(0, replica.view().position().timeNanos()))

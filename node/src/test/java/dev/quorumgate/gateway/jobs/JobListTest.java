@@ -7,7 +7,7 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,9 +19,9 @@ class JobListTest {
         List<Command> pushes = IntStream.range(100_000, 121_000)
                 .mapToObj(i -> TestPushes.put(TestPushes.key("j" + i)))
                 .toList();
-        Groups view = TestReplica.viewWith(pushes);
+        StateView view = TestReplica.viewWith(pushes);
 
-        JobList jobs = JobList.of(new JobJudge(view, Permissions.ALL, Instant.EPOCH), any -> true);
+        JobList jobs = JobList.of(new JobEvaluator(view, Permissions.ALL, Instant.EPOCH), any -> true);
 
         assertThat(jobs.size()).isEqualTo(21_000);
         assertThat(jobs.page(9_999, 2)).extracting(Job::name).containsExactly("j109999", "j110000");

@@ -81,7 +81,7 @@ final class RandomHistory {
     }
 
     /** Passes a judge to the observer on the day after each night. */
-    void play(int nights, Consumer<JobJudge> observer) {
+    void play(int nights, Consumer<JobEvaluator> observer) {
         int senders = 1 + random.nextInt(4);
         int[] joins = random.ints(senders, -nights, nights / 2).toArray();
         int[] stops = random.ints(senders, 1, 3 * nights).toArray();
@@ -93,7 +93,7 @@ final class RandomHistory {
                 }
             }
             Instant morning = Instant.ofEpochSecond(0, TestReplica.START_NANOS).plus(Duration.ofDays(night));
-            observer.accept(new JobJudge(replica.view(), Permissions.ALL, morning.plus(Duration.ofHours(14))));
+            observer.accept(new JobEvaluator(replica.view(), Permissions.ALL, morning.plus(Duration.ofHours(14))));
             replica.pass(Duration.ofDays(1));
         }
     }

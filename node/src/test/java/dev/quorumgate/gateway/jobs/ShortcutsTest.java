@@ -51,7 +51,7 @@ class ShortcutsTest {
                             i / 2 == 3 ? Map.of("expected_every", List.of("1h")) : Map.of());
                 }
             }
-            JobJudge judge = new JobJudge(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
+            JobEvaluator judge = new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
             judge.reader()
                     .glance(
                             /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
@@ -91,18 +91,18 @@ class ShortcutsTest {
                     .toList());
         }
 
-        assertThat(new JobJudge(replica.view(), Permissions.ALL, now())
+        assertThat(new JobEvaluator(replica.view(), Permissions.ALL, now())
                         .verdict("a")
                         .facts()
                         .checks())
                 .hasSize(120)
-                .allMatch(check -> check.groups().size() == RunStrip.LENGTH + 1);
+                .allMatch(check -> check.groups().size() == RunTimeline.LENGTH + 1);
         assertThat(JobProblems.of(replica.view(), now()).alerts())
                 .singleElement()
                 .asString()
                 .contains("task=t0");
         assertThat(job("a").checks().get(1).runs())
-                .hasSize(RunStrip.LENGTH)
+                .hasSize(RunTimeline.LENGTH)
                 .allMatch(run -> run.result() == PastRun.Result.OK);
     }
 
@@ -126,8 +126,8 @@ class ShortcutsTest {
         replica.store(IntStream.range(0, 3000)
                 .mapToObj(i -> TestPushes.put(TestPushes.key("a", label, "h" + i, other, "" + i)))
                 .toList());
-        JobFacts facts = new JobReader(replica.view(), Permissions.ALL, now())
-                .read("a", GroupSample.LATEST_MAX, /* withAllGone= */ false);
+        JobSnapshot facts = new JobReader(replica.view(), Permissions.ALL, now())
+                .read("a", RelevantGroupSelector.LATEST_MAX, /* withAllGone= */ false);
 
         assertThat(facts.checks()).hasSizeLessThan(300);
         assertThat(job("a").checkCount()).isEqualTo(3000);
@@ -217,7 +217,7 @@ class ShortcutsTest {
     }
 
     private Job job(String name) {
-        return new JobJudge(replica.view(), Permissions.ALL, now()).job(name).orElseThrow();
+        return new JobEvaluator(replica.view(), Permissions.ALL, now()).job(name).orElseThrow();
     }
 
     private void ping(String job, String host, int exitCode, Map<String, List<String>> settings) {

@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
@@ -15,7 +15,7 @@ import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A {@link PushService} in front of a {@link TestReplica}. Commands and outcomes pass through their encodings, as in a cluster. */
-public final class ExportReplica implements GroupsReader {
+public final class ExportReplica implements StateReader {
     public final TestReplica replica = new TestReplica();
     private final PushService service;
 
@@ -86,7 +86,7 @@ public final class ExportReplica implements GroupsReader {
     }
 
     @Override
-    public CompletableFuture<Groups> linearizable() {
+    public CompletableFuture<StateView> linearizable() {
         return CompletableFuture.completedFuture(latest());
     }
 
@@ -96,7 +96,7 @@ public final class ExportReplica implements GroupsReader {
     }
 
     @Override
-    public Groups latest() {
+    public StateView latest() {
         return replica.view();
     }
 }

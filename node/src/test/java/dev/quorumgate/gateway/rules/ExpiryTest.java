@@ -8,15 +8,15 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ class ExpiryTest {
     private static final GroupingKey BACKUP = TestPushes.key("backup", "instance", "db");
     private static final Duration YEAR = Duration.ofDays(365);
 
-    private Groups view = Groups.EMPTY;
+    private StateView view = StateView.EMPTY;
     private Instant wallClock = Instant.parse("2026-01-01T00:00:00Z");
     private long nanoTime;
     private boolean leads = true;
@@ -133,7 +133,7 @@ class ExpiryTest {
     }
 
     @Test
-    void thePreviewNamesTheGroupsThatExpireAtOnce() throws TooMuchToMatchException {
+    void thePreviewNamesTheGroupsThatExpireAtOnce() throws SelectorTooExpensiveException {
         IntStream.range(0, 1200).forEach(i -> push(TestPushes.key("old" + i)));
         pass(Duration.ofHours(2));
         push(POD);
@@ -153,7 +153,7 @@ class ExpiryTest {
     }
 
     @Test
-    void thePreviewNamesTheGroupsWhosePushesChange() throws TooMuchToMatchException {
+    void thePreviewNamesTheGroupsWhosePushesChange() throws SelectorTooExpensiveException {
         push(POD);
         push(BACKUP);
         apply(TestRules.set("rules: [{match: 'job=\"backup\"', aggregate: true}]"));
@@ -171,7 +171,7 @@ class ExpiryTest {
     @ParameterizedTest
     @CsvSource({"clicks, last, 1", "clicks, sum_recent, 0", "clicks_total, last, 0"})
     void thePreviewReportsAMetricThatIsNoLongerSummed(String metric, String gauges, int groups)
-            throws TooMuchToMatchException {
+            throws SelectorTooExpensiveException {
         String rule = "rules: [{match: '{}', aggregate: true, gauges: %s}]";
         apply(TestRules.set(rule.formatted("sum")));
         apply(TestRules.put(BACKUP, metric + " 683\n"));
@@ -186,7 +186,7 @@ class ExpiryTest {
     void writesNothingWithoutAnExpiryRule() {
         run(Duration.ofHours(1));
 
-        assertThat(view).isSameAs(Groups.EMPTY);
+        assertThat(view).isSameAs(StateView.EMPTY);
     }
 
     private void run(Duration time) {
@@ -206,7 +206,7 @@ class ExpiryTest {
     }
 
     private Outcome apply(Command command) {
-        Transition step = CommandExecutor.apply(
+        StateTransition step = CommandExecutor.apply(
                 view,
                 new Batch(
                         view.position().appliedIndex() + 1,

@@ -20,7 +20,7 @@ class RuleWarningsTest {
             """)
     void warnsAboutProbableMistakes(String yaml, String warning) throws InvalidRulesException {
         assertThat(RuleWarnings.of(
-                        Rules.NONE, RulesParser.parse(yaml), Map.of("n1", new Logins(List.of(), false, false))))
+                        Rules.NONE, RulesParser.parse(yaml), Map.of("n1", new AuthenticationConfig(List.of(), false, false))))
                 .singleElement()
                 .asString()
                 .contains(warning);
@@ -29,7 +29,7 @@ class RuleWarningsTest {
     @Test
     void asksOnceToCheckTheNamesOfCertificates() throws InvalidRulesException {
         Rules rules = RulesParser.parse("access: [{user: a, may: admin}]");
-        Map<String, Logins> logins = Map.of("n1", new Logins(List.of(), true, true));
+        Map<String, AuthenticationConfig> logins = Map.of("n1", new AuthenticationConfig(List.of(), true, true));
 
         assertThat(RuleWarnings.of(Rules.NONE, rules, logins))
                 .singleElement()

@@ -28,7 +28,7 @@ class CronScheduleTest {
             in the second hour  | */20 * * * * | 10-31T02:00:00+01 | 10-31T03:00+01 | 10-31T04:00+01
             """)
     void findsTheNextRun(String name, String cron, String lastRun, String expected, String overdue) {
-        Due due = schedule(cron).after(time(lastRun));
+        DueTime due = schedule(cron).after(time(lastRun));
 
         assertThat(due.expected()).isEqualTo(time(expected));
         assertThat(due.overdue()).isEqualTo(time(overdue));
@@ -36,7 +36,7 @@ class CronScheduleTest {
 
     @Test
     void theGraceOfARuleCountsFromTheSecondOfTwoTimes() {
-        Due due = schedule("30 2 * * *").after(time("10-30T02:30+02")).with(Optional.of(Duration.ofMinutes(5)));
+        DueTime due = schedule("30 2 * * *").after(time("10-30T02:30+02")).with(Optional.of(Duration.ofMinutes(5)));
 
         assertThat(due.overdue()).isEqualTo(time("10-31T02:35+01"));
         assertThat(due.isOverdue(due.overdueAt())).isFalse();
@@ -45,7 +45,7 @@ class CronScheduleTest {
 
     @Test
     void aTimeThatIsSkippedEachYearIsNotDueForCenturies() {
-        Due due = schedule("30 2 25-31 3 */7").after(time("01-01T00:00+01"));
+        DueTime due = schedule("30 2 25-31 3 */7").after(time("01-01T00:00+01"));
 
         assertThat(due.expected())
                 .isGreaterThan(

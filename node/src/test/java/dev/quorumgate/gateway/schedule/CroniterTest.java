@@ -136,7 +136,7 @@ class CroniterTest {
         LocalDate first = LocalDate.of(FIRST_YEAR, 1, 1);
         long end = first.plusYears(YEARS).atStartOfDay(schedule.zone()).toEpochSecond();
         List<String> times = new ArrayList<>();
-        for (Due due = schedule.next(first.atStartOfDay(schedule.zone()).toEpochSecond());
+        for (DueTime due = schedule.next(first.atStartOfDay(schedule.zone()).toEpochSecond());
                 due.expected() < end;
                 due = schedule.next(due.expected())) {
             times.add(due.expected() + "-" + due.latest());

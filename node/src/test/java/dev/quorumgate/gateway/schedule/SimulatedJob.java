@@ -100,7 +100,7 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
         for (Push push : all.subList(1, all.size())) {
             boolean isLearning = push.run < 13 || push.time < history.first() + 22 * DAY;
             // No schedule allows less than its tolerance, and this saves much time.
-            boolean isSafe = push.run == previous.run && push.time - previous.time <= Due.tolerance(0);
+            boolean isSafe = push.run == previous.run && push.time - previous.time <= DueTime.tolerance(0);
             Optional<LearnedSchedule> schedule = isSafe ? Optional.empty() : LearnedSchedule.of(history);
             long overdue = schedule.isEmpty()
                     ? Long.MAX_VALUE

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.write.ExpositionFormat;
 import dev.quorumgate.metrics.write.ExpositionFormat.Encoding;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -122,7 +122,7 @@ class OpenMetricsScrapeTest {
     @Test
     void endsAnEmptyScrape() throws IOException {
         Scrape scrape = new Scrape(
-                Groups.EMPTY, List.of(), ExpositionFormat.negotiate(TestGateway.OPENMETRICS), new ScrapeCache(0));
+                StateView.EMPTY, List.of(), ExpositionFormat.negotiate(TestGateway.OPENMETRICS), new ScrapeCache(0));
 
         assertThat(TestGateway.text(scrape)).isEqualTo("# EOF\n");
     }

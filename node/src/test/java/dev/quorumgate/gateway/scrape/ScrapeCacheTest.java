@@ -10,8 +10,8 @@ import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,10 +49,10 @@ class ScrapeCacheTest {
         Random random = new Random(seed);
         long budget = 20_000L << (2 * seed);
         cache = new ScrapeCache(budget);
-        Groups view = groups(150, 20);
+        StateView view = groups(150, 20);
         List<Callable<Long>> scrapes = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            Groups seen = random.nextInt(3) == 0
+            StateView seen = random.nextInt(3) == 0
                     ? with(view, push(random.nextInt(200), 1 + random.nextInt(40), random.nextInt()))
                     : view;
             view = seen;
@@ -78,14 +78,14 @@ class ScrapeCacheTest {
     @ParameterizedTest
     @EnumSource
     void givesWayInTheMiddleOfABlock(Compression compression) throws IOException {
-        Groups view = groups(3, 3000);
+        StateView view = groups(3, 3000);
         scrape(view, TEXT, compression);
         ByteArrayOutputStream client = new ByteArrayOutputStream() {
             private int writes;
 
             @Override
             public synchronized void write(byte[] bytes, int from, int length) {
-                assertThat(length).isLessThanOrEqualTo(Output.PART_BYTES);
+                assertThat(length).isLessThanOrEqualTo(ScrapeOutput.PART_BYTES);
                 super.write(bytes, from, length);
                 if (++writes == 5) {
                     cache.giveWay();
@@ -101,7 +101,7 @@ class ScrapeCacheTest {
 
     @Test
     void growsAgainOnlyByTheRoomThatItIsGiven() throws IOException {
-        Groups view = groups(3, 3000);
+        StateView view = groups(3, 3000);
         cache.giveWay();
         cache.limitGrowth(100_000);
 
@@ -112,11 +112,11 @@ class ScrapeCacheTest {
 
     @Test
     void rendersOnlyTheBlockOfAGroupWithNewValues() throws IOException {
-        Groups before = groups(1000, 1);
-        List<Piece> values = pieces(before, "m");
-        List<Piece> failures = pieces(before, "push_failure_time_seconds");
+        StateView before = groups(1000, 1);
+        List<EncodedChunk> values = pieces(before, "m");
+        List<EncodedChunk> failures = pieces(before, "push_failure_time_seconds");
 
-        Groups after = with(before, push(7, 1, -1));
+        StateView after = with(before, push(7, 1, -1));
 
         assertThat(pieces(after, "m"))
                 .filteredOn(each -> !values.contains(each))
@@ -131,10 +131,10 @@ class ScrapeCacheTest {
         PushedFamily[] families = IntStream.range(0, others)
                 .mapToObj(i -> TestPushes.described("other" + i, "", TestPushes.metric(0)))
                 .toArray(PushedFamily[]::new);
-        Groups before = with(with(Groups.EMPTY, TestPushes.put(TestPushes.key("j0"), families)), push(0, 1, 1));
-        Groups after = with(before, push(0, 1, 2));
+        StateView before = with(with(StateView.EMPTY, TestPushes.put(TestPushes.key("j0"), families)), push(0, 1, 1));
+        StateView after = with(before, push(0, 1, 2));
 
-        for (Groups view : List.of(before, after, before, after)) {
+        for (StateView view : List.of(before, after, before, after)) {
             assertThat(scrape(view, TEXT, Compression.GZIP)).isEqualTo(uncached(view, TEXT));
         }
     }
@@ -142,7 +142,7 @@ class ScrapeCacheTest {
     @Test
     void plainTextLeavesRoomForCompressedText() throws IOException {
         cache = new ScrapeCache(400_000);
-        Groups view = groups(1000, 10);
+        StateView view = groups(1000, 10);
 
         scrape(view, TEXT, Compression.IDENTITY);
 
@@ -152,7 +152,7 @@ class ScrapeCacheTest {
 
     @Test
     void dropsTheBlocksOfDeletedGroups() throws IOException {
-        Groups view = groups(200, 1);
+        StateView view = groups(200, 1);
         scrape(view, TEXT, Compression.GZIP);
 
         scrape(with(view, new Command.Wipe()), TEXT, Compression.GZIP);
@@ -162,7 +162,7 @@ class ScrapeCacheTest {
 
     @Test
     void dropsAFormThatNobodyAsksForAnyMore() throws IOException {
-        Groups view = groups(200, 1);
+        StateView view = groups(200, 1);
         scrape(view, TEXT, Compression.GZIP);
         long usual = cache.bytes();
         scrape(view, TEXT, Compression.IDENTITY);
@@ -176,11 +176,11 @@ class ScrapeCacheTest {
     }
 
     /** Returns the first piece of each block after a scrape. Pieces of gzip are equal only to themselves. */
-    private List<Piece> pieces(Groups view, String name) throws IOException {
+    private List<EncodedChunk> pieces(StateView view, String name) throws IOException {
         scrape(view, TEXT, Compression.GZIP);
-        SharedFamily family = Objects.requireNonNull(view.byName().get(name));
-        List<Piece> pieces = new ArrayList<>();
-        new Blocks(view, cache)
+        FamilyIndexEntry family = Objects.requireNonNull(view.byName().get(name));
+        List<EncodedChunk> pieces = new ArrayList<>();
+        new ScrapeBlocks(view, cache)
                 .allMatch(
                         family,
                         family.type(),
@@ -189,13 +189,13 @@ class ScrapeCacheTest {
         return pieces;
     }
 
-    private byte[] scrape(Groups view, ExpositionFormat format, Compression compression) throws IOException {
+    private byte[] scrape(StateView view, ExpositionFormat format, Compression compression) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new Scrape(view, List.of(), format, cache).write(compression, out);
         return plain(out.toByteArray(), compression);
     }
 
-    private static byte[] uncached(Groups view, ExpositionFormat format) throws IOException {
+    private static byte[] uncached(StateView view, ExpositionFormat format) throws IOException {
         return TestGateway.scrape(new Scrape(view, List.of(), format, new ScrapeCache(0)));
     }
 
@@ -210,13 +210,13 @@ class ScrapeCacheTest {
         }
     }
 
-    private static Groups groups(int count, int series) {
+    private static StateView groups(int count, int series) {
         List<Command> pushes =
                 IntStream.range(0, count).mapToObj(i -> push(i, series, i)).toList();
         return TestReplica.viewWith(pushes);
     }
 
-    private static Groups with(Groups view, Command command) {
+    private static StateView with(StateView view, Command command) {
         return CommandExecutor.tried(view, command).next();
     }
 

@@ -25,7 +25,7 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -52,7 +52,7 @@ class ScrapeTest {
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited");
 
     private final ScrapeCache cache = new ScrapeCache(Long.MAX_VALUE);
-    private Groups groups = Groups.EMPTY;
+    private StateView groups = StateView.EMPTY;
 
     @Test
     void writesEveryTypeInTheOrderOfNames() throws IOException {
@@ -144,7 +144,7 @@ class ScrapeTest {
     @Test
     void anEmptyScrapeIsAValidCompressedStream() throws IOException {
         for (ExpositionFormat format : List.of(TEXT, PROTOBUF)) {
-            Scrape empty = new Scrape(Groups.EMPTY, List.of(), format, cache);
+            Scrape empty = new Scrape(StateView.EMPTY, List.of(), format, cache);
 
             assertThat(written(empty, Compression.ZSTD)).startsWith(0x28, 0xB5, 0x2F, 0xFD);
             assertThat(unzstd(written(empty, Compression.ZSTD))).isEmpty();
@@ -244,7 +244,7 @@ class ScrapeTest {
                         gauge("family" + random.nextInt(30), random.nextInt()));
             }
             List<MetricFamily> own = List.of(own("family15", "x"), own("zzz", "y"));
-            Groups renderedAnew = Views.restored(groups);
+            StateView renderedAnew = Views.restored(groups);
 
             byte[] plain = written(new Scrape(groups, own, TEXT, cache), Compression.IDENTITY);
 

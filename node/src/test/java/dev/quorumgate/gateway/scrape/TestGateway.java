@@ -12,7 +12,7 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ final class TestGateway {
     static final String TEXT = "text/plain;version=0.0.4";
 
     private final ScrapeCache cache = new ScrapeCache(Long.MAX_VALUE);
-    private Groups groups = Groups.EMPTY;
+    private StateView groups = StateView.EMPTY;
 
     /** PUT with UTF-8 names; fails the test unless it is accepted. */
     TestGateway push(GroupingKey key, String contentType, byte[] body) throws IOException {

@@ -2,9 +2,9 @@ package dev.quorumgate.gateway.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.alarms.HeapUse;
+import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
@@ -107,7 +107,7 @@ class MetricsPageTest {
         server.metrics.showLimits(server.log::latest, new StoreLimits(9, 99));
         server.metrics.showRules(server.log::latest, () -> TableQuota.UNLIMITED);
         server.metrics.showSenders(server.log::latest, () -> 1);
-        HeapUse heap = new HeapUse(new HeapPlan(64 << 20), 1 << 20);
+        HeapUsage heap = new HeapUsage(new HeapBudgets(64 << 20), 1 << 20);
         heap.addState(server.log::latest);
         server.metrics.showHeap(heap, () -> 0);
     }

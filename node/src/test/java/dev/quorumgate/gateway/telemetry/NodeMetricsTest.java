@@ -3,18 +3,18 @@ package dev.quorumgate.gateway.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.CodedInputStream;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.TestReports;
-import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,30 +71,30 @@ class NodeMetricsTest {
     @Test
     void countsAPushOnceThatALoadBalancerRepeats() throws IOException {
         for (int attempt = 0; attempt < 3; attempt++) {
-            metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "first");
+            metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "first");
         }
         assertThat(values(REFUSED)).containsEntry("unavailable", 1.0).containsEntry("no_space", 0.0);
 
-        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/b", "first");
-        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "second");
-        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "");
-        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "");
+        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/b", "first");
+        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "second");
+        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "");
+        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "");
         assertThat(values(REFUSED)).containsEntry("unavailable", 5.0);
     }
 
     @Test
     void forgetsTheKeysOfOldRefusals() throws IOException {
         for (int i = 0; i <= RefusalMetrics.REMEMBERED_MAX; i++) {
-            metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "key " + i);
+            metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "key " + i);
         }
-        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "key 0");
+        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "key 0");
 
         assertThat(values(REFUSED)).containsEntry("unavailable", RefusalMetrics.REMEMBERED_MAX + 2.0);
     }
 
     @Test
     void aPushThatIsTooLargeByItselfDoesNotMeanThatALimitIsReached() throws IOException {
-        for (Reason reason : Reason.values()) {
+        for (RefusalReason reason : RefusalReason.values()) {
             metrics.countRefusedPush(reason, "/metrics/job/a", "");
         }
 
@@ -104,7 +104,7 @@ class NodeMetricsTest {
 
     @Test
     void reportsOnlyTheLimitsThatAreSet() throws IOException {
-        metrics.showLimits(() -> Groups.EMPTY, new StoreLimits(7, StoreLimits.NONE));
+        metrics.showLimits(() -> StateView.EMPTY, new StoreLimits(7, StoreLimits.NONE));
 
         assertThat(values("quorumgate_limit_max")).containsExactly(Map.entry("--limit.groups", 7.0));
         assertThat(values("quorumgate_limit_used")).containsExactly(Map.entry("--limit.groups", 0.0));
@@ -115,7 +115,7 @@ class NodeMetricsTest {
     void aNodeWithoutALeaderReportsWhichMembersAnswerIt() throws IOException {
         List<Member> members = members();
         AtomicReference<Optional<String>> leader = new AtomicReference<>(Optional.empty());
-        Configuration configuration = new Configuration(1, members.subList(0, 3), members.subList(3, 4));
+        ClusterConfiguration configuration = new ClusterConfiguration(1, members.subList(0, 3), members.subList(3, 4));
         TestReports reports = new TestReports();
         metrics.showContacts(
                 TestReports.SELF,
@@ -166,7 +166,7 @@ class NodeMetricsTest {
     private static Optional<Double> toleranceOf(int voters, RaftStatus.Role role, Follower... followers)
             throws IOException {
         List<Member> members = members();
-        Configuration configuration = new Configuration(1, members.subList(0, voters), members.subList(voters, 4));
+        ClusterConfiguration configuration = new ClusterConfiguration(1, members.subList(0, voters), members.subList(voters, 4));
         RaftStatus status = new RaftStatus(role, Optional.of("n1"), 1, 7, 7, -1, configuration);
         ReplicationStatistics statistics = new ReplicationStatistics(
                 1,

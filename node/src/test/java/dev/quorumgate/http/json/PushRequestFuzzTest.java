@@ -3,7 +3,7 @@ package dev.quorumgate.http.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.quorumgate.gateway.push.PushPart;
+import dev.quorumgate.gateway.push.MultiPushItem;
 import dev.quorumgate.state.select.InvalidParameterException;
 import java.io.ByteArrayInputStream;
 import java.util.List;
@@ -19,7 +19,7 @@ class PushRequestFuzzTest {
     @FuzzTest(maxDuration = "5m")
     void request(byte[] body) {
         try {
-            List<PushPart> pushes = PushRequest.parse(new ByteArrayInputStream(body), BYTES_MAX);
+            List<MultiPushItem> pushes = PushRequest.parse(new ByteArrayInputStream(body), BYTES_MAX);
 
             assertThat(pushes).isNotEmpty();
             assertThat(pushes).allSatisfy(push -> assertThat(push.body()).isNotNull());

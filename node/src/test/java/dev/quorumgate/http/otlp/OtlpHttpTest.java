@@ -21,7 +21,7 @@ import com.google.protobuf.util.JsonFormat;
 import com.google.rpc.Status;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.gateway.rules.IdleSettings;
+import dev.quorumgate.gateway.rules.IneffectiveSettings;
 import dev.quorumgate.http.Bytes;
 import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.Reply;
@@ -30,7 +30,7 @@ import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
@@ -223,7 +223,7 @@ class OtlpHttpTest {
                         "rules: [{match: 'env=\"a\"', resource_labels: env, aggregate: true, drop_labels: session.id}]")
                 .rules();
 
-        assertThat(IdleSettings.of(rules, Groups.EMPTY))
+        assertThat(IneffectiveSettings.of(rules, StateView.EMPTY))
                 .anyMatch(warning -> warning.contains("match only the job"))
                 .anyMatch(warning -> warning.contains("session_id"));
     }
@@ -234,7 +234,7 @@ class OtlpHttpTest {
         Rules rules = TestRules.set("rules: [{match: '{}', run_labels: [host_name, host.name]}]")
                 .rules();
 
-        assertThat(IdleSettings.of(rules, server.log.latest()))
+        assertThat(IneffectiveSettings.of(rules, server.log.latest()))
                 .singleElement()
                 .asString()
                 .contains("names the label \"host.name\"", "did you mean \"host_name\"?");

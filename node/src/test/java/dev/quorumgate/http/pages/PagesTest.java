@@ -8,7 +8,7 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
 import dev.quorumgate.http.TestServer;
@@ -181,7 +181,7 @@ class PagesTest extends SharedServer {
                 list.replaceFirst("(?s).*href=\"(group\\?[^\"]*)\".*", "$1").replace("&amp;", "&");
         String group = server.get("/" + query).text();
         String searched =
-                server.get("/groups?q=" + encoded(Search.quoted(hostile))).text();
+                server.get("/groups?q=" + encoded(SearchQuery.quoted(hostile))).text();
 
         for (String page : List.of(list, group, searched)) {
             assertThat(page)
@@ -191,7 +191,7 @@ class PagesTest extends SharedServer {
         }
         assertThat(unescaped(group)).contains("<p class=\"help\">" + hostile + "</p>");
         assertThat(unescaped(searched.replaceFirst("(?s).* type=\"search\" value=\"([^\"]*)\".*", "$1")))
-                .isEqualTo(Search.quoted(hostile));
+                .isEqualTo(SearchQuery.quoted(hostile));
     }
 
     private static String unescaped(String html) {

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Level;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.TooLargeException;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
@@ -75,7 +75,7 @@ class AnswersTest {
                         "",
                         "may or may not have been stored: no response from n2\n"),
                 arguments(
-                        new TooLargeException("9 bytes, 8 are possible"),
+                        new CommandTooLargeException("9 bytes, 8 are possible"),
                         413,
                         "",
                         "the push is too large: 9 bytes, 8 are possible; push less at a time, or raise"

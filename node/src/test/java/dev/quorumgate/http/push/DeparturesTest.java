@@ -3,8 +3,8 @@ package dev.quorumgate.http.push;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.common.concurrent.Moment;
-import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.common.concurrent.PauseDetector;
 import dev.quorumgate.http.Http2Client;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
@@ -117,7 +117,7 @@ class DeparturesTest {
     @EnumSource
     void storesThePushOfAClientThatClosesItsHalfAndWaits(Transport transport) throws Exception {
         TestServer.Setup neverLate =
-                TestServer.with().pauses(new PauseWatch(() -> new Moment(0, 0))).held(Duration.ofHours(1));
+                TestServer.with().pauses(new PauseDetector(() -> new SuspendAwareInstant(0, 0))).held(Duration.ofHours(1));
         try (TestServer server = start(transport, neverLate);
                 RawConnection client = connect(transport, server)) {
             client.send(PUSH).endSending();
@@ -178,10 +178,10 @@ class DeparturesTest {
     /** Requests that are read then may have waited in the socket for all that time. */
     @Test
     void treatsRequestsAsLateRightAfterAPause() throws Exception {
-        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
-        PauseWatch pauses = new PauseWatch(now::get);
+        AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
+        PauseDetector pauses = new PauseDetector(now::get);
         try (TestServer server = TestServer.with().pauses(pauses).start()) {
-            now.set(new Moment(0, 10_000));
+            now.set(new SuspendAwareInstant(0, 10_000));
             try (RawConnection client = server.connect()) {
                 client.send(PUSH).endSending();
                 assertThat(client.receive().status()).isEqualTo(503);

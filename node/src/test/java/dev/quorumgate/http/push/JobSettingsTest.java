@@ -2,12 +2,12 @@ package dev.quorumgate.http.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
-import dev.quorumgate.gateway.rules.LostSettings;
+import dev.quorumgate.gateway.rules.UnmonitoredJobs;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.http.JobScene;
@@ -121,7 +121,7 @@ class JobSettingsTest {
                         "host:1"))
                 .toList());
 
-        assertThat(JobList.of(new JobJudge(replica.view(), Permissions.ALL, Instant.now()), any -> true)
+        assertThat(JobList.of(new JobEvaluator(replica.view(), Permissions.ALL, Instant.now()), any -> true)
                         .count(Job.State.OVERDUE))
                 .isEqualTo(21_000);
         assertThat(JobProblems.of(replica.view(), Instant.now()).alerts()).hasSize(JobProblems.ALERTS_MAX);
@@ -138,7 +138,7 @@ class JobSettingsTest {
                 .singleElement()
                 .asString()
                 .startsWith("schedule of rule 2 never applies");
-        assertThat(LostSettings.of(Rules.NONE, server.log.latest()))
+        assertThat(UnmonitoredJobs.of(Rules.NONE, server.log.latest()))
                 .hasSize(2)
                 .allMatch(line -> line.endsWith("\"etl-orders\", \"etl-users\""));
     }

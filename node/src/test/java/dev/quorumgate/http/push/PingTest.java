@@ -7,7 +7,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
-import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.PingHistory;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -78,12 +78,12 @@ class PingTest {
 
     @Test
     void acceptsAnyMessageAndKeepsItsEnd() throws IOException {
-        for (String message : List.of("", "100%", "%FF%ED%A0%80", "x".repeat(Pings.OUTPUT_LENGTH_MAX) + "end")) {
+        for (String message : List.of("", "100%", "%FF%ED%A0%80", "x".repeat(PingHistory.OUTPUT_LENGTH_MAX) + "end")) {
             assertThat(server.get(PING + "/1?msg=" + message).status()).isEqualTo(200);
         }
 
         assertThat(scene.job("backup").at("/last_output/text").asText())
-                .hasSize(Pings.OUTPUT_LENGTH_MAX)
+                .hasSize(PingHistory.OUTPUT_LENGTH_MAX)
                 .endsWith("xend");
     }
 
@@ -225,7 +225,7 @@ class PingTest {
         server.post(PING, "all is well");
 
         assertThat(scene.job("backup").at("/last_output/text").asText())
-                .hasSize(Pings.OUTPUT_LENGTH_MAX)
+                .hasSize(PingHistory.OUTPUT_LENGTH_MAX)
                 .endsWith("x\n<script>disk full");
         assertThat(server.get("/job?name=backup").text())
                 .contains("&lt;script&gt;disk full")

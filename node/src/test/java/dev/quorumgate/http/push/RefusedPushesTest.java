@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.PushMonitor;
-import dev.quorumgate.gateway.telemetry.RefusalTally;
+import dev.quorumgate.gateway.telemetry.RefusalCounts;
 import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
@@ -120,7 +120,7 @@ class RefusedPushesTest {
         push(way, "other", "m 1\n");
 
         assertThat(server.refusals.tally().top(10))
-                .extracting(RefusalTally.Entry::job, RefusalTally.Entry::refused)
+                .extracting(RefusalCounts.Entry::job, RefusalCounts.Entry::refused)
                 .containsExactly(tuple("etl", 3L), tuple("other", 1L));
         assertThat(server.refusals.tally().top(1).get(0).lastReason()).startsWith(Outcome.Rejected.WORDS);
     }
@@ -131,7 +131,7 @@ class RefusedPushesTest {
                 .isEqualTo(413);
 
         assertThat(server.refusals.tally().top(10))
-                .extracting(RefusalTally.Entry::job, RefusalTally.Entry::refused)
+                .extracting(RefusalCounts.Entry::job, RefusalCounts.Entry::refused)
                 .containsExactly(tuple("large", 1L));
     }
 

@@ -12,7 +12,7 @@ import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.TooLargeException;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.http.Bytes;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
@@ -360,7 +360,7 @@ class OpenApiTest extends SharedServer {
         return Map.of(
                 503, new NotAppendedException("no leader"),
                 504, new OutcomeUnknownException("no majority"),
-                413, new TooLargeException("9 bytes"));
+                413, new CommandTooLargeException("9 bytes"));
     }
 
     private JsonNode ask(String method, String path, String query, String body, int status) throws IOException {

@@ -2,13 +2,13 @@ package dev.quorumgate.http.scrape;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.model.HeapPlan;
-import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.http.server.ReadMemoryBudget;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 class ReadMemoryTest {
     private static final int VALUE_BYTES = 100_000;
 
-    private final Groups old = CommandExecutor.tried(Groups.EMPTY, push("a")).next();
+    private final StateView old = CommandExecutor.tried(StateView.EMPTY, push("a")).next();
     private final AtomicBoolean isReleased = new AtomicBoolean();
-    private final List<ReadMemory.HeldView> held = List.of(new ReadMemory.HeldView(old, () -> isReleased.set(true)));
+    private final List<ReadMemoryBudget.HeldView> held = List.of(new ReadMemoryBudget.HeldView(old, () -> isReleased.set(true)));
 
     @Test
     void aViewThatIsKeptCounts() {
-        assertThat(new ReadMemory(new HeapPlan(64 << 20))
+        assertThat(new ReadMemoryBudget(new HeapBudgets(64 << 20))
                         .giveWay(CommandExecutor.tried(old, push("b")).next(), held)
                         .getAsLong())
                 .isGreaterThan(VALUE_BYTES);
@@ -34,15 +34,15 @@ class ReadMemoryTest {
     /** The thread of an aborted response may still refer to its view during the collection. */
     @Test
     void aReleasedViewCountsUntilItIsCollected() {
-        Groups[] reader = {CommandExecutor.tried(old, push("b")).next()};
-        LongSupplier kept = new ReadMemory(new HeapPlan(1 << 20))
+        StateView[] reader = {CommandExecutor.tried(old, push("b")).next()};
+        LongSupplier kept = new ReadMemoryBudget(new HeapBudgets(1 << 20))
                 .giveWay(
                         CommandExecutor.tried(reader[0], push("c")).next(),
-                        List.of(new ReadMemory.HeldView(reader[0], () -> isReleased.set(true))));
+                        List.of(new ReadMemoryBudget.HeldView(reader[0], () -> isReleased.set(true))));
         assertThat(isReleased).isTrue();
         assertThat(kept.getAsLong()).isGreaterThan(VALUE_BYTES);
 
-        reader[0] = Groups.EMPTY;
+        reader[0] = StateView.EMPTY;
         System.gc();
 
         assertThat(kept.getAsLong()).isZero();
@@ -50,9 +50,9 @@ class ReadMemoryTest {
 
     @Test
     void groupsInTheTrashAreNotTheFaultOfAReader() {
-        Groups deleted = CommandExecutor.tried(old, new Command.Wipe()).next();
+        StateView deleted = CommandExecutor.tried(old, new Command.Wipe()).next();
 
-        assertThat(new ReadMemory(new HeapPlan(1 << 20)).giveWay(deleted, held).getAsLong())
+        assertThat(new ReadMemoryBudget(new HeapBudgets(1 << 20)).giveWay(deleted, held).getAsLong())
                 .isLessThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
     }

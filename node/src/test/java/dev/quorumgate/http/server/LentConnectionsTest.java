@@ -3,7 +3,7 @@ package dev.quorumgate.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -40,7 +40,7 @@ class LentConnectionsTest {
     }
 
     private static HttpServer withTwoConnections() throws IOException {
-        ServerLimits usual = ServerLimits.of(HeapPlan.ofThisProcess(), 1 << 20, false);
+        ServerLimits usual = ServerLimits.of(HeapBudgets.ofThisProcess(), 1 << 20, false);
         var two = new ServerLimits.Connections(2, 2, ServerLimits.Connections.TLS_BYTES, ServerLimits.IDLE_TIMEOUT);
         return HttpServer.start(
                 config -> {},

@@ -7,9 +7,9 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import dev.quorumgate.cluster.model.HeapPlan;
-import dev.quorumgate.common.concurrent.Moment;
-import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.common.concurrent.PauseDetector;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.Logs;
@@ -298,7 +298,7 @@ class ProtocolTest extends SharedServer {
             // More in all than the buffers of a connection can hold, so that the server is still writing.
             server.put(GROUP + "/i/" + i, "m{v=\"" + "x".repeat(900_000) + "\"} 1\n");
         }
-        try (Logs logs = Logs.open(Level.DEBUG, Failures.class);
+        try (Logs logs = Logs.open(Level.DEBUG, RequestFailureHandler.class);
                 RawConnection narrow = RawConnection.openNarrow(server.port())) {
             narrow.send(RawConnection.head("GET", "/metrics?collect[]=pushed"));
             narrow.reset();
@@ -316,7 +316,7 @@ class ProtocolTest extends SharedServer {
     void toleratesAClientThatDisconnectsBeforeTheResponse() throws IOException {
         // On a busy machine, the push would otherwise count as late, and be dropped.
         try (TestServer patient = TestServer.with()
-                        .pauses(new PauseWatch(() -> new Moment(0, 0)))
+                        .pauses(new PauseDetector(() -> new SuspendAwareInstant(0, 0)))
                         .held(Duration.ofHours(1))
                         .start();
                 Logs logs = Logs.open()) {
@@ -466,7 +466,7 @@ class ProtocolTest extends SharedServer {
         WebConfigFile noConfig = WebConfigFile.open(Optional.empty());
         NodeConfig.Web web = NodeConfig.Web.on(List.of(new ListenAddress("localhost", server.port())));
         assertThatThrownBy(() -> HttpServer.start(
-                        noRoutes -> {}, web, noConfig, ServerLimits.of(HeapPlan.ofThisProcess(), 1 << 20, false)))
+                        noRoutes -> {}, web, noConfig, ServerLimits.of(HeapBudgets.ofThisProcess(), 1 << 20, false)))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
                         "--web.listen-address: cannot listen on \\[localhost:\\d+]: .*; stop the process that"

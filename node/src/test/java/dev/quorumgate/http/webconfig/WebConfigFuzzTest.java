@@ -1,10 +1,10 @@
 package dev.quorumgate.http.webconfig;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
-import dev.quorumgate.common.yaml.Place;
+import dev.quorumgate.common.yaml.SourcePosition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
@@ -17,7 +17,7 @@ class WebConfigFuzzTest {
 
     @FuzzTest(maxDuration = "4m")
     void readsAnyText(byte[] bytes) {
-        Problems<Place> problems = new Problems<>();
+        ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         WebConfig config = WebConfigReader.read(new String(bytes, StandardCharsets.UTF_8), FILE, problems);
         if (problems.isEmpty()
                 && config.tls().isPresent()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.quorumgate.common.text.Problems;
-import dev.quorumgate.common.yaml.Place;
+import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.common.yaml.SourcePosition;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,14 +222,14 @@ class WebConfigReaderTest {
     }
 
     private static WebConfig read(String text) {
-        Problems<Place> problems = new Problems<>();
+        ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         WebConfig config = WebConfigReader.read(text, FILE, problems);
         assertThat(problems.all()).isEmpty();
         return config;
     }
 
     private static List<String> problems(String text) {
-        Problems<Place> problems = new Problems<>();
+        ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         WebConfigReader.read(text, FILE, problems);
         return problems.all();
     }

@@ -8,7 +8,7 @@ import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorumgate.cluster.log.CommandSteps;
+import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -175,7 +175,7 @@ class BacklogTest {
     @Test
     void aFailureAfterTheFirstStepIsNotReportedAsHavingNoEffect() {
         for (String kind : List.of("keys", "wipe")) {
-            CompletableFuture<Outcome> outcome = CommandSteps.run(
+            CompletableFuture<Outcome> outcome = MultiEntryCommandRunner.run(
                     deletion(kind),
                     replica::append,
                     later -> CompletableFuture.failedFuture(new NotAppendedException("there is no leader")));
@@ -192,7 +192,7 @@ class BacklogTest {
     void aDenialAfterTheFirstStepSaysWhatWasDone() {
         Command.SetRules denying = TestRules.set("access: [{user: ann, may: [scrape]}]");
 
-        Outcome outcome = CommandSteps.run(deletion("keys"), replica::append, later -> {
+        Outcome outcome = MultiEntryCommandRunner.run(deletion("keys"), replica::append, later -> {
                     replica.run(denying);
                     return replica.append(new Command.Request(later, List.of("ann"), Optional.empty()));
                 })

@@ -20,12 +20,12 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.runs.Pace;
-import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.RunIntervals;
+import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.codec.OutcomeCodec;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
@@ -63,14 +63,14 @@ class BackupImportTest {
     @Test
     void addsOnceToATotalThatBeganAgain() throws Exception {
         cluster.rule("aggregate: true");
-        Groups older = post("rows_total 60");
-        Groups backup = post("rows_total 40;level 1");
+        StateView older = post("rows_total 60");
+        StateView backup = post("rows_total 40;level 1");
         for (int round = 0; round < 2; round++) {
             wipe();
-            Groups after = post("rows_total 5;level 2");
+            StateView after = post("rows_total 5;level 2");
 
             assertThat(importAll(backup)).contains(ADDED);
-            for (Groups again : List.of(backup, older, after)) {
+            for (StateView again : List.of(backup, older, after)) {
                 assertThat(importAll(again)).contains(TOTALS_KEPT).doesNotContain(ADDED, STORED);
             }
             assertThat(cluster.samples()).containsExactly("level 2", "rows_total 105");
@@ -80,7 +80,7 @@ class BackupImportTest {
     @Test
     void leavesATotalThatWasNeverLostOrCameBackFromTheTrash() throws Exception {
         cluster.rule("aggregate: true");
-        Groups backup = post("rows_total 100");
+        StateView backup = post("rows_total 100");
         post("rows_total 5");
         assertThat(importAll(backup)).containsExactly(TOTALS_KEPT);
         wipe();
@@ -93,7 +93,7 @@ class BackupImportTest {
     @Test
     void leavesATotalThatGrewWhileTheTimeStoodStill() throws Exception {
         cluster.rule("aggregate: true");
-        Groups backup = post("rows_total 100");
+        StateView backup = post("rows_total 100");
         replica.run(TotalsReplica.post(KEY, "rows_total 5"));
         assertThat(replica.view().position().timeNanos())
                 .isEqualTo(backup.position().timeNanos());
@@ -104,7 +104,7 @@ class BackupImportTest {
 
     @Test
     void refusesABackupThatIsAheadOfTheClock() throws Exception {
-        Groups backup = post("a 1");
+        StateView backup = post("a 1");
         wipe();
 
         importAll(
@@ -118,7 +118,7 @@ class BackupImportTest {
     @Test
     void anUndoAfterTheImportDoesNotCountASeriesTwice() throws Exception {
         cluster.rule("aggregate: true");
-        Groups backup = post("rows_total{t=\"a\"} 100;other 1");
+        StateView backup = post("rows_total{t=\"a\"} 100;other 1");
         post("rows_total{t=\"b\"} 7");
         long deletion = cluster.delete(KEY, "rows_total", "").deletion();
 
@@ -131,7 +131,7 @@ class BackupImportTest {
     @Test
     void combinesExtremesAndReportsSummedGauges() throws Exception {
         cluster.rule("aggregate: true, gauges: {peak: max, queue: sum}");
-        Groups backup = post("peak 9;queue 9");
+        StateView backup = post("peak 9;queue 9");
         wipe();
         post("peak 1;queue 1");
 
@@ -142,14 +142,14 @@ class BackupImportTest {
     @Test
     void aPingSinceTheWipeKeepsNothingAway() throws Exception {
         run(TestRules.put(KEY, "rows 7\n"));
-        Groups backup = ping(3, "disk full");
+        StateView backup = ping(3, "disk full");
         wipe();
         ping(0, "");
 
         assertThat(importAll(backup)).containsExactly(STORED, RUNS);
         assertThat(importAll(backup)).isEmpty();
         assertThat(cluster.samples()).contains("rows 7");
-        Pings pings =
+        PingHistory pings =
                 Objects.requireNonNull(replica.view().byKey().get(KEY)).runs().pings();
         assertThat(pings.ended()).extracting(Run::value).containsExactly(3.0, 0.0);
         assertThat(pings.output()).isEqualTo("disk full");
@@ -166,7 +166,7 @@ class BackupImportTest {
                 Optional.empty());
         run(new Command.Ping(
                 KEY, Command.Signal.EXIT, 0, 0, "", "db-1", grace, "", true, StoreLimits.UNLIMITED, "host:1"));
-        Groups backup = ping(0, "");
+        StateView backup = ping(0, "");
         Group saved = Objects.requireNonNull(backup.byKey().get(KEY));
         wipe();
 
@@ -175,14 +175,14 @@ class BackupImportTest {
         Group imported = Objects.requireNonNull(replica.view().byKey().get(KEY));
         assertThat(imported.runs().settings()).isEqualTo(grace);
         assertThat(imported.runs().pings().ended()).extracting(Run::host).containsExactly("db-1", "");
-        assertThat(imported.pace()).isEqualTo(saved.pace()).isNotEqualTo(Pace.NONE);
+        assertThat(imported.pace()).isEqualTo(saved.pace()).isNotEqualTo(RunIntervals.NONE);
         assertThat(importAll(backup)).isEmpty();
     }
 
     @Test
     void anUndoOfTheGroupAfterTheImportCountsNothingTwice() throws Exception {
         cluster.rule("aggregate: true, gauges: sum");
-        Groups backup = post("rows_total 100;queue 9");
+        StateView backup = post("rows_total 100;queue 9");
         post("other 1");
         wipe();
         importAll(backup);
@@ -208,7 +208,7 @@ class BackupImportTest {
     @Test
     void aTotalThatWasDeletedBeforeAndAfterItsImportComesBackOnce() throws Exception {
         cluster.rule("aggregate: true");
-        Groups backup = post("rows_total 100;other 1");
+        StateView backup = post("rows_total 100;other 1");
         wipe();
         importAll(backup);
         long deletion = cluster.delete(KEY, "rows_total", "").deletion();
@@ -234,7 +234,7 @@ class BackupImportTest {
 
     @Test
     void aLaterPostReplacesOnlyItsMetrics() throws Exception {
-        Groups backup = post("a 1;b 1");
+        StateView backup = post("a 1;b 1");
         wipe();
         post("a 2");
 
@@ -244,8 +244,8 @@ class BackupImportTest {
 
     @Test
     void theLatestPutWinsInAnyOrder() throws Exception {
-        Groups older = run(TestRules.put(KEY, "a 1\nb 1\n"));
-        Groups newer = run(TestRules.put(KEY, "a 2\n"));
+        StateView older = run(TestRules.put(KEY, "a 1\nb 1\n"));
+        StateView newer = run(TestRules.put(KEY, "a 2\n"));
         wipe();
 
         assertThat(importAll(older)).containsExactly(STORED, NEWER_IN_TRASH);
@@ -257,7 +257,7 @@ class BackupImportTest {
     @Test
     void anImportedGroupGetsItsWholeLifetime() throws Exception {
         cluster.rule("expire_after: 20s");
-        Groups backup = post("a 1");
+        StateView backup = post("a 1");
         cluster.pass(30);
         assertThat(cluster.samples()).isEmpty();
 
@@ -272,7 +272,7 @@ class BackupImportTest {
     @ValueSource(booleans = {false, true})
     void aLargeGroupComesBackInParts(boolean isSum) throws Exception {
         cluster.rule("aggregate: " + isSum);
-        Groups backup = post(IntStream.range(0, 7000)
+        StateView backup = post(IntStream.range(0, 7000)
                 .mapToObj(i -> "rows_total{i=\"" + i + "\"} " + i)
                 .collect(Collectors.joining(";")));
         List<String> before = cluster.samples();
@@ -290,7 +290,7 @@ class BackupImportTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void anyStateComesBackIntoAnEmptyCluster(long seed) throws Exception {
-        Groups backup = after(new MixedLog(seed, false), Groups.EMPTY, LogFormat.NEWEST);
+        StateView backup = after(new MixedLog(seed, false), StateView.EMPTY, LogFormat.NEWEST);
         replica.pass(Duration.ofDays(30_000));
 
         importAll(backup);
@@ -303,7 +303,7 @@ class BackupImportTest {
     @MethodSource("seeds")
     void aRepeatedImportChangesNoStateOfAnyMix(long seed) throws Exception {
         MixedLog log = new MixedLog(seed, false);
-        Groups backup = after(log, Groups.EMPTY, seed % 2 == 0 ? LogFormat.NEWEST : LogFormat.BOUNDED_WORK);
+        StateView backup = after(log, StateView.EMPTY, seed % 2 == 0 ? LogFormat.NEWEST : LogFormat.BOUNDED_WORK);
         replica.continueWith(after(log, backup, LogFormat.NEWEST));
         replica.pass(Duration.ofDays(30_000));
         importAll(backup);
@@ -357,15 +357,15 @@ class BackupImportTest {
                 .isEqualTo(groups.stream().map(BackupImportTest::content).toList());
     }
 
-    private static Groups after(MixedLog log, Groups start, int format) {
-        Groups view = start;
+    private static StateView after(MixedLog log, StateView start, int format) {
+        StateView view = start;
         for (int i = 0; i < 80; i++) {
             view = CommandExecutor.apply(view, log.next(view, format)).next();
         }
         return view;
     }
 
-    private static List<List<Object>> contents(Groups view) {
+    private static List<List<Object>> contents(StateView view) {
         return groupsOf(view).stream().map(BackupImportTest::content).toList();
     }
 
@@ -382,13 +382,13 @@ class BackupImportTest {
                 group.families().all().stream().map(GroupFamily::family).toList());
     }
 
-    private static List<Group> groupsOf(Groups view) {
+    private static List<Group> groupsOf(StateView view) {
         List<Group> groups = new ArrayList<>();
         view.byKey().forEachEntry((key, group) -> groups.add(group));
         return groups;
     }
 
-    private Set<Hint.BackupEffect> importAll(Groups backup) throws Exception {
+    private Set<Hint.BackupEffect> importAll(StateView backup) throws Exception {
         return importAll(groupsOf(backup), backup.position().timeNanos());
     }
 
@@ -409,11 +409,11 @@ class BackupImportTest {
         return effects;
     }
 
-    private Groups post(String text) {
+    private StateView post(String text) {
         return run(TotalsReplica.post(KEY, text));
     }
 
-    private Groups ping(int exitCode, String output) {
+    private StateView ping(int exitCode, String output) {
         return run(new Command.Ping(
                 KEY,
                 Command.Signal.EXIT,
@@ -432,7 +432,7 @@ class BackupImportTest {
         run(new Command.Wipe());
     }
 
-    private Groups run(Command command) {
+    private StateView run(Command command) {
         replica.pass(Duration.ofSeconds(1));
         assertThat(replica.run(command)).isNotInstanceOf(Outcome.Rejected.class);
         return replica.view();

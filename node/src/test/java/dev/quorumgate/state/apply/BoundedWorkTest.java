@@ -24,9 +24,9 @@ import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.Selectors;
 import dev.quorumgate.state.view.ActiveRules;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,7 +89,7 @@ class BoundedWorkTest {
             duplicates[i] = TestPushes.family("f" + i, MetricType.GAUGE, TestPushes.metric(1));
         }
         replica.run(TestPushes.putUnchecked(key("a", "instance", "s7"), duplicates));
-        assertThat(replica.view().byName().get("f0")).matches(SharedFamily::hasDuplicateSeries);
+        assertThat(replica.view().byName().get("f0")).matches(FamilyIndexEntry::hasDuplicateSeries);
         replica.takeSteps();
 
         replica.run(new Command.Delete(key("a")));
@@ -134,7 +134,7 @@ class BoundedWorkTest {
         replica.store(groups(36_000, i -> key("a", "instance", "i" + i), gauge("f", 1)));
         replica.takeSteps();
         replica.store(List.of(put(key("a"), gauge("f", 36_000, "instance"))));
-        assertThat(replica.takeSteps()).isGreaterThan(EntryWork.COMMAND_STEPS);
+        assertThat(replica.takeSteps()).isGreaterThan(EntryWorkMeter.COMMAND_STEPS);
         replica.run(new Command.Delete(key("a")));
 
         assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushRules.CHECKED)))
@@ -219,7 +219,7 @@ class BoundedWorkTest {
         replica.run(put(SUM, nativeHistogram("h", 90, 10_000)));
         List<Command> commands = new ArrayList<>(Collections.nCopies(100, put(SUM, nativeHistogram("h", 90, 1))));
         commands.add(put(key("light"), gauge("f", 10)));
-        Groups before = replica.view();
+        StateView before = replica.view();
 
         List<Outcome> outcomes = replica.entry(commands);
 
@@ -269,7 +269,7 @@ class BoundedWorkTest {
         Outcome repeated = replica.run(additions.get(19_999));
         Outcome restored = replica.run(Command.Restore.of(List.of(key("j9999")), PushRules.CHECKED));
 
-        assertThat(replica.takeSteps()).isLessThan(EntryWork.SLICE_STEPS);
+        assertThat(replica.takeSteps()).isLessThan(EntryWorkMeter.SLICE_STEPS);
         assertThat(repeated).as("an old key no longer counts").isEqualTo(Outcome.ACCEPTED);
         assertThat(restored.toString()).contains("it is not in the trash");
         for (int i = 0; i < 100; i++) {

@@ -14,7 +14,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -83,21 +83,21 @@ class ConflictTextsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("conflicts")
     void conflictsNameTheOtherGroup(String name, Command before, Command refused, String text) {
-        Groups groups = CommandExecutor.apply(Groups.EMPTY, new Batch(1, 5, List.of(before)))
+        StateView groups = CommandExecutor.apply(StateView.EMPTY, new Batch(1, 5, List.of(before)))
                 .next();
 
-        Transition step = CommandExecutor.apply(groups, new Batch(2, 7, List.of(refused)));
+        StateTransition step = CommandExecutor.apply(groups, new Batch(2, 7, List.of(refused)));
 
         assertThat(step.outcomes()).containsExactly(new Outcome.Rejected(Outcome.Cause.INCONSISTENT, text, 0));
     }
 
     @Test
     void areStoredWithTheGroup() {
-        Groups groups = CommandExecutor.apply(
-                        Groups.EMPTY, new Batch(1, 5, List.of(put(OTHER, family("m", MetricType.GAUGE, metric(1))))))
+        StateView groups = CommandExecutor.apply(
+                        StateView.EMPTY, new Batch(1, 5, List.of(put(OTHER, family("m", MetricType.GAUGE, metric(1))))))
                 .next();
 
-        Groups next = CommandExecutor.apply(
+        StateView next = CommandExecutor.apply(
                         groups, new Batch(2, 7, List.of(post(key("a"), family("m", MetricType.COUNTER, metric(1))))))
                 .next();
 
@@ -114,7 +114,7 @@ class ConflictTextsTest {
             pushes.add((Command.Push) put(key("job" + pushes.size()), family("m", type, metric(1))));
         }
 
-        Transition step = CommandExecutor.apply(Groups.EMPTY, new Batch(1, 5, List.of(new Command.PushGroups(pushes))));
+        StateTransition step = CommandExecutor.apply(StateView.EMPTY, new Batch(1, 5, List.of(new Command.PushGroups(pushes))));
 
         assertThat(step.outcomes())
                 .containsExactly(new Outcome.Rejected(

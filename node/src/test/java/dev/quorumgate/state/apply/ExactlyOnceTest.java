@@ -9,7 +9,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.AppliedBatches;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.Views;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class ExactlyOnceTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final Command ADD = TestRules.put(KEY, "# TYPE c counter\nc 1\n");
 
-    private Groups view = CommandExecutor.tried(Groups.EMPTY, TestRules.set("rules: [{match: '{}', aggregate: true}]"))
+    private StateView view = CommandExecutor.tried(StateView.EMPTY, TestRules.set("rules: [{match: '{}', aggregate: true}]"))
             .next();
 
     @Test
@@ -92,7 +92,7 @@ class ExactlyOnceTest {
     }
 
     private List<Outcome> send(String sender, long call, Command... commands) {
-        Transition step = CommandExecutor.apply(
+        StateTransition step = CommandExecutor.apply(
                 view,
                 new Batch(
                         view.position().appliedIndex() + 1,

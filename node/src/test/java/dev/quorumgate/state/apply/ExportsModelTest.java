@@ -23,7 +23,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
@@ -64,7 +64,7 @@ class ExportsModelTest {
 
         assertThat(exports.forgottenPoints > 0).isEqualTo(isTight);
         assertThat(exports.undosAfterAnExport).isPositive();
-        Groups replayed = Groups.EMPTY;
+        StateView replayed = StateView.EMPTY;
         for (Batch batch : exports.node.replica.log()) {
             replayed = CommandExecutor.apply(replayed, batch).next();
         }

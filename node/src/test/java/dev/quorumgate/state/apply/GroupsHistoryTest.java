@@ -6,7 +6,7 @@ import dev.quorumgate.Seeds;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,10 +42,10 @@ class GroupsHistoryTest {
     @MethodSource("seeds")
     void givesTheSameVerdictsAsAFullComparison(long seed) {
         NaiveGateway naive = new NaiveGateway(seed % 2 != 0);
-        Groups groups = Groups.EMPTY;
+        StateView groups = StateView.EMPTY;
 
         for (Batch batch : new RandomLog(seed, 0).batches(BATCHES)) {
-            Transition step = CommandExecutor.apply(groups, batch);
+            StateTransition step = CommandExecutor.apply(groups, batch);
             groups = step.next();
 
             assertThat(step.outcomes().stream().map(NaiveGateway::describe))
@@ -59,7 +59,7 @@ class GroupsHistoryTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void exposesConsistentMetricsWithTheCheckOff(long seed) {
-        Groups groups = Groups.EMPTY;
+        StateView groups = StateView.EMPTY;
 
         RandomLog random = new RandomLog(seed, 50);
         for (Batch batch : seed % 3 == 0 ? random.batchesWithHistory(BATCHES) : random.batches(BATCHES)) {
@@ -78,8 +78,8 @@ class GroupsHistoryTest {
         RandomLog random = new RandomLog(seed, 30);
         List<Batch> log = seed % 3 == 0 ? random.batchesWithHistory(BATCHES) : random.batches(BATCHES);
         int stop = new Random(seed).nextInt(log.size());
-        Groups straight = Groups.EMPTY;
-        Groups restarted = Groups.EMPTY;
+        StateView straight = StateView.EMPTY;
+        StateView restarted = StateView.EMPTY;
 
         for (int i = 0; i < log.size(); i++) {
             if (i == stop) {
@@ -97,13 +97,13 @@ class GroupsHistoryTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("fewSeeds")
     void smallEntriesHaveTheSameEffectWhenTheirWorkIsBounded(long seed) {
-        Groups unbounded = Groups.EMPTY;
-        Groups bounded = Groups.EMPTY;
+        StateView unbounded = StateView.EMPTY;
+        StateView bounded = StateView.EMPTY;
 
         // Half of these logs have large families.
         for (Batch batch : new RandomLog(seed % 2 == 0 ? seed : 20 * seed + 19, 40).batchesWithHistory(BATCHES / 2)) {
-            Transition expected = CommandExecutor.apply(unbounded, batch);
-            Transition step = CommandExecutor.apply(
+            StateTransition expected = CommandExecutor.apply(unbounded, batch);
+            StateTransition step = CommandExecutor.apply(
                     bounded,
                     new Batch(
                             batch.index(),
@@ -123,7 +123,7 @@ class GroupsHistoryTest {
         assertThat(Views.dump(Views.restored(bounded))).isEqualTo(Views.dump(bounded));
     }
 
-    private static List<String> timesOf(Groups groups) {
+    private static List<String> timesOf(StateView groups) {
         List<String> times = new ArrayList<>();
         groups.byKey()
                 .forEachEntry((key, group) -> times.add(key + " " + group.pushTimeNanos() + " "
@@ -132,7 +132,7 @@ class GroupsHistoryTest {
     }
 
     /** By looking at each family of each group. */
-    private static long withheldIn(Groups groups) {
+    private static long withheldIn(StateView groups) {
         AtomicLong withheld = new AtomicLong();
         groups.byName()
                 .forEachEntry((name, named) -> named.holders()

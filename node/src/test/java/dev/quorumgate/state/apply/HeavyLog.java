@@ -18,13 +18,13 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.ExportCommands;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selectors;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class HeavyLog {
     private HeavyLog() {}
 
     /** Returns entries for this view. The last ones leave work in the backlog. */
-    public static List<Batch> batches(Groups start) {
+    public static List<Batch> batches(StateView start) {
         HeavyLog log = new HeavyLog();
         log.replica.expectLargeRequests();
         log.replica.continueWith(start);
@@ -96,7 +96,7 @@ public final class HeavyLog {
         IntStream.range(20, 45).forEach(series -> replica.run(put(SUM, counter("grows", series))));
         replica.run(put(SUM, counter("many", 12_000)));
         IntStream.of(1, 1400, 1600).forEach(series -> replica.run(put(SUM, counter("many", series))));
-        SeriesChoice choice = new SeriesChoice(SUM);
+        SeriesChangeBuilder choice = new SeriesChangeBuilder(SUM);
         choice.add(
                 replica.view().family(SUM, "many").orElseThrow().family(),
                 metric -> !Label.format(metric.labels()).contains("7"));

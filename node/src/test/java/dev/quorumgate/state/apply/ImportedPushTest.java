@@ -11,7 +11,7 @@ import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +26,7 @@ class ImportedPushTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final long NOW = 1_000_000;
 
-    private Groups groups = Groups.EMPTY;
+    private StateView groups = StateView.EMPTY;
 
     @Test
     void keepsTheTimesOfPushes() {
@@ -148,7 +148,7 @@ class ImportedPushTest {
     }
 
     private Outcome apply(long nanos, Command command) {
-        Transition step =
+        StateTransition step =
                 CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command)));
         groups = step.next();
         return step.outcomes().get(0);

@@ -1,7 +1,7 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 
 /** Lets {@code RecordFormats} see the entries that tests apply. */
 public final class LogTap {
@@ -11,7 +11,7 @@ public final class LogTap {
 
     /** Gets each entry, with the object whose log it belongs to. */
     public interface Listener {
-        void applied(Object owner, Groups before, Batch batch, Groups after);
+        void applied(Object owner, StateView before, Batch batch, StateView after);
     }
 
     private LogTap() {}
@@ -25,8 +25,8 @@ public final class LogTap {
         }
     }
 
-    public static Transition apply(Object owner, Groups view, Batch batch) {
-        Transition step = CommandExecutor.apply(view, batch);
+    public static StateTransition apply(Object owner, StateView view, Batch batch) {
+        StateTransition step = CommandExecutor.apply(view, batch);
         listener.applied(owner, view, batch, step.next());
         return step;
     }

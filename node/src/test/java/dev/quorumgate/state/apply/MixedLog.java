@@ -15,15 +15,15 @@ import dev.quorumgate.state.command.ExportCommands;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.LabelMatcher;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.select.Selectors;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
@@ -81,8 +81,8 @@ public final class MixedLog {
     /** Whether many grouping keys have the labels of buckets and quantiles. */
     private final boolean hasOddKeys;
 
-    private Groups view = Groups.EMPTY;
-    private Groups backup = Groups.EMPTY;
+    private StateView view = StateView.EMPTY;
+    private StateView backup = StateView.EMPTY;
 
     public MixedLog(long seed, boolean hasUncheckedPushes) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
@@ -91,7 +91,7 @@ public final class MixedLog {
     }
 
     /** Returns an entry for this view. */
-    public Batch next(Groups current, int format) {
+    public Batch next(StateView current, int format) {
         view = current;
         long index = view.position().appliedIndex() + 1;
         long seconds = oneIn(200) ? 90_000 : pick(List.of(0, 1, 1, 60, -500));
@@ -221,7 +221,7 @@ public final class MixedLog {
         ExportedResource resource = TestExports.read(TestExports.request(
                 TestExports.resource(process, some(3, this::exportedMetric).toArray(Metric.Builder[]::new))));
         List<String> labels =
-                oneIn(20) ? List.of() : view.rules().document().resourceLabelsOf(resource.job(), Matching.DIRECT);
+                oneIn(20) ? List.of() : view.rules().document().resourceLabelsOf(resource.job(), SelectorMatcher.DIRECT);
         PushRules flags = flags();
         ExportCommands.Parts parts =
                 ExportCommands.parts(resource.key(labels), resource.process(), resource.families(), flags);
@@ -293,7 +293,7 @@ public final class MixedLog {
 
     private Command changeOfSeries(Command.SeriesAction action) {
         GroupingKey key = storedKey();
-        SeriesChoice choice = new SeriesChoice(key);
+        SeriesChangeBuilder choice = new SeriesChangeBuilder(key);
         Group group = view.byKey().get(key);
         for (GroupFamily held :
                 group == null ? List.<GroupFamily>of() : group.families().all()) {

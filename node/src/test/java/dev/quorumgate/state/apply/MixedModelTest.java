@@ -16,7 +16,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
@@ -45,8 +45,8 @@ class MixedModelTest {
     private static final int ENTRIES_BEFORE_UPGRADE = 120;
 
     private final ScrapeCache cache = new ScrapeCache(1 << 20);
-    private Groups running = Groups.EMPTY;
-    private Groups reloaded = Groups.EMPTY;
+    private StateView running = StateView.EMPTY;
+    private StateView reloaded = StateView.EMPTY;
 
     static LongStream seeds() {
         return LongStream.range(Long.getLong("mixed.first", 0), Long.getLong("mixed.seeds", Seeds.count(10, 300)));
@@ -59,7 +59,7 @@ class MixedModelTest {
         for (int i = 0; i < ENTRIES; i++) {
             Batch batch = sometimesTight(log.next(running, LogFormat.NEWEST));
             int last = batch.commands().size() - 1;
-            Groups before = CommandExecutor.apply(
+            StateView before = CommandExecutor.apply(
                             running,
                             new Batch(
                                     batch.index(),
@@ -112,8 +112,8 @@ class MixedModelTest {
     }
 
     private List<Outcome> applyToBoth(Batch batch) {
-        Transition step = CommandExecutor.apply(running, batch);
-        Transition other = CommandExecutor.apply(reloaded, batch);
+        StateTransition step = CommandExecutor.apply(running, batch);
+        StateTransition other = CommandExecutor.apply(reloaded, batch);
         running = step.next();
         reloaded = Views.restored(other.next());
 
@@ -144,7 +144,7 @@ class MixedModelTest {
     }
 
     /** An import brings old values. Unless they are totals, an undo replaces them with those of a newer push. */
-    private Set<String> replacedByNewerPushes(Groups before) throws IOException {
+    private Set<String> replacedByNewerPushes(StateView before) throws IOException {
         List<GroupFamily> replaced = new ArrayList<>();
         before.byKey().forEachEntry((key, group) -> {
             if (!group.hasExports()
@@ -163,7 +163,7 @@ class MixedModelTest {
         return series;
     }
 
-    private static Groups throughStore(Groups view, Path folder) throws IOException {
+    private static StateView throughStore(StateView view, Path folder) throws IOException {
         try (GroupStore store = GroupStore.open(folder.resolve("live"), "c")) {
             store.load();
             store.checkpoint(view, 1, folder.resolve("snapshot"));

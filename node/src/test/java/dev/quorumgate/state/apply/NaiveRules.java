@@ -9,7 +9,7 @@ import dev.quorumgate.metrics.write.StoredMetric;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Grant;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
@@ -66,22 +66,22 @@ final class NaiveRules {
 
     private String act(Command command, String user, Optional<UUID> id) {
         if (command instanceof Command.Push push) {
-            return may(user, Right.PUSH, push.key()) ? push(push, id) : "DENIED";
+            return may(user, Permission.PUSH, push.key()) ? push(push, id) : "DENIED";
         }
         if (command instanceof Command.Delete delete) {
-            return when(may(user, Right.DELETE, delete.key()), () -> delete(delete.key()));
+            return when(may(user, Permission.DELETE, delete.key()), () -> delete(delete.key()));
         }
         if (command instanceof Command.Restore restore) {
             return when(
-                    may(user, Right.DELETE, restore.keys().get(0)),
+                    may(user, Permission.DELETE, restore.keys().get(0)),
                     () -> restore(restore.keys().get(0)));
         }
         return when(
                 command instanceof Command.Wipe
-                        ? scopes(user, Right.ADMIN).contains(GroupSelector.ALL)
-                        : !scopes(user, Right.DELETE).isEmpty(),
+                        ? scopes(user, Permission.ADMIN).contains(GroupSelector.ALL)
+                        : !scopes(user, Permission.DELETE).isEmpty(),
                 () -> List.copyOf(groups.keySet()).stream()
-                        .filter(key -> may(user, Right.DELETE, key))
+                        .filter(key -> may(user, Permission.DELETE, key))
                         .forEach(this::delete));
     }
 
@@ -180,16 +180,16 @@ final class NaiveRules {
         return rules.list().stream().filter(rule -> Selectors.matches(rule.selector(), key));
     }
 
-    private boolean may(String user, Right right, GroupingKey key) {
+    private boolean may(String user, Permission right, GroupingKey key) {
         return scopes(user, right).stream().anyMatch(selector -> Selectors.matches(selector, key));
     }
 
-    private List<GroupSelector> scopes(String user, Right right) {
+    private List<GroupSelector> scopes(String user, Permission right) {
         return user.isEmpty() || rules.access().isEmpty()
                 ? List.of(GroupSelector.ALL)
                 : rules.access().stream()
                         .filter(grant -> List.of(user, "*").contains(grant.user())
-                                && !Collections.disjoint(grant.rights(), List.of(right, Right.ADMIN)))
+                                && !Collections.disjoint(grant.rights(), List.of(right, Permission.ADMIN)))
                         .map(Grant::selector)
                         .toList();
     }
@@ -197,7 +197,7 @@ final class NaiveRules {
     /** Returns the groups that a user may scrape; all of them for an empty name. */
     List<String> seenBy(String user) {
         return groups.entrySet().stream()
-                .filter(each -> may(user, Right.SCRAPE, each.getKey()))
+                .filter(each -> may(user, Permission.SCRAPE, each.getKey()))
                 .map(each -> each.getKey() + " " + each.getValue().pushTime + " " + each.getValue().series)
                 .toList();
     }

@@ -21,7 +21,7 @@ import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Trash;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -147,7 +147,7 @@ public final class RandomExports {
             deletedGroups.put(job, new Deleted(job, 0, now(), gone));
             stored.remove(job);
         } else {
-            SeriesChoice all = new SeriesChoice(key);
+            SeriesChangeBuilder all = new SeriesChangeBuilder(key);
             Objects.requireNonNull(node.latest().byKey().get(key))
                     .families()
                     .all()

@@ -5,11 +5,11 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +28,9 @@ public final class RandomRuleLog {
             List.of("{}", "{job=\"a\"}", "{job=~\"a|b\"}", "{i!=\"0\"}", "{job!=\"a\",i=\"1\"}");
 
     private final Random random;
-    private Groups view;
+    private StateView view;
 
-    public RandomRuleLog(long seed, Groups start) {
+    public RandomRuleLog(long seed, StateView start) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.view = start;
     }
@@ -115,7 +115,7 @@ public final class RandomRuleLog {
                         .formatted(
                                 pick(List.of("ann", "bob", "*")),
                                 pick(SELECTORS),
-                                pick(List.of(Right.values())).word()));
+                                pick(List.of(Permission.values())).word()));
             }
         }
         return yaml.toString();

@@ -6,7 +6,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ public final class RandomRunLog {
             "max_series: 6");
 
     private final Random random;
-    private Groups view = Groups.EMPTY;
+    private StateView view = StateView.EMPTY;
 
     public RandomRunLog(long seed) {
         this.random = new Random(new SplittableRandom(seed).nextLong());

@@ -19,7 +19,7 @@ import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selectors;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -164,7 +164,7 @@ class RandomShapesTest {
 
     /** The snapshot is taken while there is a backlog. A loaded store has other trees and arrays, on which no count may depend. */
     private void assertReplayFromSnapshot(Path folder) throws IOException {
-        Groups view = Groups.EMPTY;
+        StateView view = StateView.EMPTY;
         boolean isLoaded = false;
         for (Batch batch : replica.log()) {
             view = CommandExecutor.apply(view, batch).next();
@@ -172,7 +172,7 @@ class RandomShapesTest {
                 try (GroupStore store = GroupStore.open(folder.resolve("live"), "shapes")) {
                     store.load();
                     store.checkpoint(view, 1, folder.resolve("snapshot"));
-                    Groups loaded = store.load().groups();
+                    StateView loaded = store.load().groups();
                     assertThat(loaded.backlog()).isEqualTo(view.backlog());
                     assertThat(loaded.rules()).isEqualTo(view.rules());
                     view = loaded;

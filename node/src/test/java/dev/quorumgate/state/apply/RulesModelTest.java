@@ -6,9 +6,9 @@ import dev.quorumgate.Seeds;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,10 +32,10 @@ class RulesModelTest {
 
     private static void compare(int seed, Set<String> seen) {
         NaiveRules naive = new NaiveRules();
-        Groups view = Groups.EMPTY;
+        StateView view = StateView.EMPTY;
         for (Batch batch : new RandomRuleLog(seed, view).batches(150)) {
             String expected = naive.apply(batch, view.rules().clock().nowNanos());
-            Transition step = CommandExecutor.apply(view, batch);
+            StateTransition step = CommandExecutor.apply(view, batch);
             view = batch.index() == seed ? Views.restored(step.next()) : step.next();
             assertThat(
                             step.outcomes().get(0) instanceof Outcome.Rejected rejected
@@ -45,7 +45,7 @@ class RulesModelTest {
                     .isEqualTo(expected);
             assertThat(groupsOf(view)).as("seed %d, %s", seed, batch).isEqualTo(naive.seenBy(""));
             for (String user : RandomRuleLog.USERS) {
-                Groups visible = view.permitted(Permissions.of(view.rules().document(), List.of(user)), Right.SCRAPE);
+                StateView visible = view.permitted(Permissions.of(view.rules().document(), List.of(user)), Permission.SCRAPE);
                 assertThat(groupsOf(visible)).isEqualTo(naive.seenBy(user));
                 assertThat(Views.exposedSeries(visible)).hasSize((int) visible.seriesCount());
             }
@@ -54,7 +54,7 @@ class RulesModelTest {
         }
     }
 
-    private static List<String> groupsOf(Groups view) {
+    private static List<String> groupsOf(StateView view) {
         List<String> lines = new ArrayList<>();
         view.byKey()
                 .forEachEntry((key, group) -> lines.add(key + " " + group.pushTimeNanos() + " "

@@ -10,7 +10,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** No test: scenes for {@code RecordFormats} at the limits of pings, conditions and ledgers. */
 class RunScenes {
     private static final GroupingKey JOB = key("etl");
-    private static final Timing HOURLY = Timing.every(Duration.ofHours(1));
+    private static final ScheduleSpec HOURLY = ScheduleSpec.every(Duration.ofHours(1));
 
     private final Stage stage = new Stage();
 
@@ -73,7 +73,7 @@ class RunScenes {
     @Test
     void aJobThatIsNeverExpectedGoesWithItsGroup() {
         stage.replica.limitTrash(0);
-        stage.run(describe(JOB, Timing.every(Duration.ZERO)), new Command.Delete(JOB));
+        stage.run(describe(JOB, ScheduleSpec.every(Duration.ZERO)), new Command.Delete(JOB));
     }
 
     @Test
@@ -95,7 +95,7 @@ class RunScenes {
     void settingsWouldApplyToAnotherTeam() {
         stage.run(
                 TestRules.set("access: [{user: a, match: '{team=\"a\"}', may: [push, delete]}]"),
-                describe(key("etl", "team", "b"), Timing.by("0 3 * * *", "UTC")),
+                describe(key("etl", "team", "b"), ScheduleSpec.by("0 3 * * *", "UTC")),
                 new Command.Delete(key("etl", "team", "b")),
                 new Command.Request(describe(key("etl", "team", "a"), HOURLY), List.of("a"), Optional.empty()));
     }

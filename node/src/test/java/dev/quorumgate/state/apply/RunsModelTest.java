@@ -2,14 +2,14 @@ package dev.quorumgate.state.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.time.Instant;
 import java.util.List;
@@ -24,8 +24,8 @@ class RunsModelTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void aRestartChangesNeitherTheStateNorTheJobs(int seed) {
-        Groups running = Groups.EMPTY;
-        Groups restarted = Groups.EMPTY;
+        StateView running = StateView.EMPTY;
+        StateView restarted = StateView.EMPTY;
         for (Batch batch : new RandomRunLog(seed).batches(200)) {
             running = CommandExecutor.apply(running, batch).next();
             restarted = Views.restored(CommandExecutor.apply(restarted, batch).next());
@@ -57,8 +57,8 @@ class RunsModelTest {
         assertThat(job.runs()).extracting(PastRun::result).containsExactly(PastRun.Result.MISSED);
     }
 
-    private static List<Job> jobs(Groups view, Instant now) {
-        return JobList.of(new JobJudge(view, Permissions.ALL, now), name -> true)
+    private static List<Job> jobs(StateView view, Instant now) {
+        return JobList.of(new JobEvaluator(view, Permissions.ALL, now), name -> true)
                 .page(0, 10);
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.gateway.scrape.Compression;
-import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.gateway.scrape.GroupTextWriter;
 import dev.quorumgate.gateway.scrape.Scrape;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -10,7 +10,7 @@ import dev.quorumgate.metrics.write.ExpositionFormat;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ final class Samples {
     private Samples() {}
 
     /** Returns what a scraper gets. It fails the test if a series is there twice. */
-    static Map<String, Double> scraped(Groups view, ScrapeCache cache) throws IOException {
+    static Map<String, Double> scraped(StateView view, ScrapeCache cache) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         new Scrape(view, List.of(), ExpositionFormat.negotiate(""), cache).write(Compression.IDENTITY, text);
         Map<String, Double> samples = new HashMap<>();
@@ -41,7 +41,7 @@ final class Samples {
     /** Returns the samples of a family. Those to which {@code relabel} gives the same labels are added up. */
     static Map<String, Double> of(MetricFamily family, UnaryOperator<String> relabel) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        GroupText.write(
+        GroupTextWriter.write(
                 Group.empty(GroupingKey.ofJob("any"), 0)
                         .with(GroupFamilies.of(List.of(new GroupFamily(family, 0, 0, 0)))),
                 text);

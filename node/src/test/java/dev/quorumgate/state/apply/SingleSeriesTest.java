@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.rules.StoreLimits;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -76,7 +76,7 @@ class SingleSeriesTest {
     void aPushAfterTheChoiceOfTheLeaderSavesItsSeries() {
         totals.rule("aggregate: true, expire_series_after: 10s");
         totals.push(KEY, lines("c_total", 0, 2));
-        SeriesChoice chosen = new SeriesChoice(KEY);
+        SeriesChangeBuilder chosen = new SeriesChangeBuilder(KEY);
         chosen.add(replica.view().family(KEY, "c_total").orElseThrow().family(), metric -> true);
 
         replica.run(chosen.command(Command.SeriesAction.EXPIRE));

@@ -6,7 +6,7 @@ import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.runs.Run;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class Stage {
     }
 
     /** Returns a ping with each kind of setting. */
-    static Command describe(GroupingKey key, Timing timing) {
+    static Command describe(GroupingKey key, ScheduleSpec timing) {
         return ping(
                 key,
                 Command.Signal.EXIT,

@@ -14,9 +14,9 @@ import static dev.quorumgate.state.apply.TotalsReplica.post;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,7 +40,7 @@ class StoreScene {
                 post(key("low"), "rows_total 1"),
                 post(key("imported"), "m 1").importedWith(new Command.Times(1, 0)),
                 new Command.NoteRefusal(key("refused"), "because", "host:1"));
-        SeriesChoice series = new SeriesChoice(key("etl"));
+        SeriesChangeBuilder series = new SeriesChangeBuilder(key("etl"));
         series.addAll(stage.replica
                 .view()
                 .family(key("etl"), "rows_total")
@@ -63,10 +63,10 @@ class StoreScene {
 
     private void pings() {
         GroupingKey nightly = key("nightly", "team", "a");
-        stage.run(describe(nightly, Timing.by("0 3 * * *", "Europe/Berlin")), start(nightly, "a"), start(nightly, "b"));
+        stage.run(describe(nightly, ScheduleSpec.by("0 3 * * *", "Europe/Berlin")), start(nightly, "a"), start(nightly, "b"));
         stage.after(Duration.ofHours(1), end(nightly, "a", 3), start(nightly, "c"));
         stage.run(
-                describe(key("gone", "pod", "good"), Timing.every(Duration.ofHours(1))),
+                describe(key("gone", "pod", "good"), ScheduleSpec.every(Duration.ofHours(1))),
                 new Command.Delete(key("gone", "pod", "good")),
                 end(key("gone", "pod", "failed"), "", 1),
                 start(key("gone", "pod", "died"), ""));

@@ -3,14 +3,14 @@ package dev.quorumgate.state.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.quorumgate.cluster.log.BacklogWatch;
-import dev.quorumgate.cluster.log.CommandSteps;
+import dev.quorumgate.cluster.log.BacklogResumer;
+import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -41,7 +41,7 @@ public final class TestReplica {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final List<Batch> log = new ArrayList<>();
-    private Groups view = Groups.EMPTY;
+    private StateView view = StateView.EMPTY;
     private long timeNanos = START_NANOS;
     private long trashBytesMax = Long.MAX_VALUE;
     private TableQuota quota = TableQuota.UNLIMITED;
@@ -51,14 +51,14 @@ public final class TestReplica {
     private Consumer<Command> beforeLaterStep = step -> {};
 
     /** Returns the view with these pushes, which may be more than one entry admits. */
-    public static Groups viewWith(List<? extends Command> pushes) {
+    public static StateView viewWith(List<? extends Command> pushes) {
         TestReplica replica = new TestReplica();
         replica.timeNanos = 1;
         replica.store(pushes);
         return replica.view;
     }
 
-    public Groups view() {
+    public StateView view() {
         return view;
     }
 
@@ -105,13 +105,13 @@ public final class TestReplica {
         view = Views.restored(view);
     }
 
-    void continueWith(Groups loaded) {
+    void continueWith(StateView loaded) {
         view = loaded;
     }
 
     /** Carries out a command with all its steps. */
     public Outcome run(Command command) {
-        return CommandSteps.run(command, this::append, step -> {
+        return MultiEntryCommandRunner.run(command, this::append, step -> {
                     beforeLaterStep.accept(step);
                     return append(step);
                 })
@@ -140,7 +140,7 @@ public final class TestReplica {
 
     /** Does what the leader does when no node resumes a command. */
     public void workOffBacklog() {
-        BacklogWatch watch = new BacklogWatch(this::view, this::append, () -> true, () -> quota);
+        BacklogResumer watch = new BacklogResumer(this::view, this::append, () -> true, () -> quota);
         watch.run();
         watch.run();
     }
@@ -156,7 +156,7 @@ public final class TestReplica {
                 quota,
                 List.of());
         long before = THREADS.getCurrentThreadAllocatedBytes();
-        Transition step = LogTap.apply(this, view, batch);
+        StateTransition step = LogTap.apply(this, view, batch);
         long allocated = IS_INSTRUMENTED ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(stepsMax);
         assertThat(allocated)

@@ -6,7 +6,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.rocks.GroupStore;
@@ -58,7 +58,7 @@ class TotalsModelTest {
         totals.rule("aggregate: true, drop_labels: session" + (expires ? ", expire_series_after: 10s" : ""));
         for (int round = 0; round < 3; round++) {
             try (GroupStore store = GroupStore.open(folder.resolve("live"), "c")) {
-                Groups loaded = store.load().groups();
+                StateView loaded = store.load().groups();
                 if (round > 0) {
                     assertThat(Views.dump(loaded)).isEqualTo(Views.dump(totals.replica.view()));
                     totals.replica.continueWith(loaded);
@@ -162,8 +162,8 @@ class TotalsModelTest {
     }
 
     /** Applies the log from its beginning, as another node would read it. */
-    private Groups replayed() throws IOException {
-        Groups view = Groups.EMPTY;
+    private StateView replayed() throws IOException {
+        StateView view = StateView.EMPTY;
         for (Batch batch : totals.replica.log()) {
             byte[] entry = CommandCodec.encode(
                     batch.commands().stream().map(CommandCodec::encode).toList());

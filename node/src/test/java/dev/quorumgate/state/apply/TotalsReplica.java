@@ -2,13 +2,13 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.gateway.rules.Expirer;
-import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.gateway.scrape.GroupTextWriter;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.rules.StoreLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class TotalsReplica {
 
     /** Deletes the series of a metric whose labels contain a text; the whole metric if that is empty. */
     Outcome.SeriesChanged delete(GroupingKey key, String name, String labels) {
-        SeriesChoice choice = new SeriesChoice(key);
+        SeriesChangeBuilder choice = new SeriesChangeBuilder(key);
         MetricFamily family = replica.view().family(key, name).orElseThrow().family();
         if (labels.isEmpty()) {
             choice.addAll(family);
@@ -76,7 +76,7 @@ final class TotalsReplica {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         replica.view().byKey().forEachEntry((key, group) -> {
             try {
-                GroupText.write(group, text);
+                GroupTextWriter.write(group, text);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -8,7 +8,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -110,7 +110,7 @@ class TotalsTest {
                 TotalsReplica.post(KEY, "c_total 3;x_sum 1;x_count 1;g1 1"),
                 TotalsReplica.post(TestPushes.key("a", "zone", ""), "c_total 2;d_total 1"));
         replica.continueWith(
-                CommandExecutor.apply(Groups.EMPTY, new Batch(1, 1, old, LogFormat.RULES, OptionalLong.of(0)))
+                CommandExecutor.apply(StateView.EMPTY, new Batch(1, 1, old, LogFormat.RULES, OptionalLong.of(0)))
                         .next());
         assertThat(totals.samples())
                 .containsExactly(

@@ -7,7 +7,7 @@ import static dev.quorumgate.state.apply.TestPushes.post;
 import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.log.CommandSteps;
+import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -20,7 +20,7 @@ import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -36,7 +36,7 @@ class TrashTest {
     private static final GroupingKey B = key("b");
     private static final PushedFamily GAUGE = family("m", MetricType.GAUGE, metric(1));
 
-    private Groups groups = Groups.EMPTY;
+    private StateView groups = StateView.EMPTY;
     private Duration time = Duration.ofDays(1);
     private long room = Long.MAX_VALUE;
 
@@ -57,7 +57,7 @@ class TrashTest {
                 post(A, family("n", MetricType.COUNTER, metric(2))),
                 TestPushes.failure(A, "because"),
                 put(B, GAUGE));
-        Groups before = groups;
+        StateView before = groups;
         apply(deletion);
         assertThat(groups.byKey().get(A)).isNull();
 
@@ -186,7 +186,7 @@ class TrashTest {
         long index = groups.position().appliedIndex();
 
         Outcome.Restored result = (Outcome.Restored)
-                CommandSteps.run(Command.Restore.of(keys, PushRules.CHECKED), this::append, this::append)
+                MultiEntryCommandRunner.run(Command.Restore.of(keys, PushRules.CHECKED), this::append, this::append)
                         .join();
 
         assertThat(result).isEqualTo(new Outcome.Restored(1200, 0, ""));
@@ -206,7 +206,7 @@ class TrashTest {
         Outcome last = Outcome.ACCEPTED;
         for (Command command : commands) {
             time = time.plusSeconds(1);
-            Transition step = CommandExecutor.apply(
+            StateTransition step = CommandExecutor.apply(
                     groups,
                     new Batch(
                             groups.position().appliedIndex() + 1,

@@ -7,12 +7,12 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,20 +26,20 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DuplicateSeriesTest {
     private static final int LABELS = 10;
-    private static final Groups MANY_SHAPES = withAGroupForEachSetOfLabelNames();
+    private static final StateView MANY_SHAPES = withAGroupForEachSetOfLabelNames();
 
     /** Today's search is much cheaper for these pushes, but old entries must keep their results. */
     @Tag("long")
     @Test
     void entriesOfFormat6KeepTheirLimitOnComparisons() {
-        Groups groups = MANY_SHAPES;
+        StateView groups = MANY_SHAPES;
         List<Command.Push> pushes = IntStream.range(0, 400)
                 .mapToObj(i -> (Command.Push) push("large" + i, 20))
                 .toList();
 
-        Transition all = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes))));
-        Transition few = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
-        Transition today = CommandExecutor.apply(groups, batch(groups, new Command.PushGroups(pushes)));
+        StateTransition all = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes))));
+        StateTransition few = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
+        StateTransition today = CommandExecutor.apply(groups, batch(groups, new Command.PushGroups(pushes)));
 
         assertThat(all.outcomes())
                 .singleElement()
@@ -54,11 +54,11 @@ class DuplicateSeriesTest {
     /** Two million lookups, or a comparison with the thousand groups. The test expects the latter, with the right result. */
     @Test
     void searchesByFamilyWhereThatIsCheaper() {
-        Groups groups = MANY_SHAPES;
-        Transition large = CommandExecutor.apply(groups, batch(groups, push("large", 2000)));
-        Groups withLarge = large.next();
+        StateView groups = MANY_SHAPES;
+        StateTransition large = CommandExecutor.apply(groups, batch(groups, push("large", 2000)));
+        StateView withLarge = large.next();
 
-        Transition same = CommandExecutor.apply(
+        StateTransition same = CommandExecutor.apply(
                 withLarge,
                 batch(
                         withLarge,
@@ -78,7 +78,7 @@ class DuplicateSeriesTest {
 
     @Test
     void findsGroupsByAnyOfManySeries() {
-        Groups groups = MANY_SHAPES;
+        StateView groups = MANY_SHAPES;
         GroupingKey held = TestPushes.key("large", "l3", "v", "l7", "v");
         groups = CommandExecutor.apply(
                         groups,
@@ -102,12 +102,12 @@ class DuplicateSeriesTest {
     void aPushRemovesAFamilyWithManySeries() {
         GroupingKey key = TestPushes.key("a", "kind", "of its own");
         Command other = TestPushes.put(TestPushes.key("b"), TestPushes.family("f", MetricType.GAUGE, metric(0)));
-        Groups groups = CommandExecutor.apply(Groups.EMPTY, new Batch(0, 1, List.of(push("a", 40), other)))
+        StateView groups = CommandExecutor.apply(StateView.EMPTY, new Batch(0, 1, List.of(push("a", 40), other)))
                 .next();
 
         for (Command removal :
                 List.of(TestPushes.put(key), TestPushes.post(key, TestPushes.family("f", MetricType.GAUGE)))) {
-            Transition step = CommandExecutor.apply(groups, batch(groups, removal));
+            StateTransition step = CommandExecutor.apply(groups, batch(groups, removal));
 
             assertThat(step.outcomes()).containsExactly(Outcome.ACCEPTED);
             assertThat(step.next().family(key, "f")).isEmpty();
@@ -116,7 +116,7 @@ class DuplicateSeriesTest {
     }
 
     /** {@code job} and each subset of the other names. */
-    private static Groups withAGroupForEachSetOfLabelNames() {
+    private static StateView withAGroupForEachSetOfLabelNames() {
         List<Command> pushes = new ArrayList<>();
         for (int subset = 0; subset < 1 << LABELS; subset++) {
             Map<String, String> labels = new TreeMap<>(Map.of("job", "small"));
@@ -134,14 +134,14 @@ class DuplicateSeriesTest {
                                     .mapToObj(i -> TestPushes.metric(1, "own", "x" + i))
                                     .toArray(PushedMetric[]::new))));
         }
-        return CommandExecutor.apply(Groups.EMPTY, old(0, pushes)).next();
+        return CommandExecutor.apply(StateView.EMPTY, old(0, pushes)).next();
     }
 
     private static Batch old(long index, List<Command> commands) {
         return new Batch(index, 1, commands, LogFormat.RULES, OptionalLong.empty());
     }
 
-    private static Batch batch(Groups before, Command command) {
+    private static Batch batch(StateView before, Command command) {
         return new Batch(before.position().appliedIndex() + 1, 1, List.of(command));
     }
 

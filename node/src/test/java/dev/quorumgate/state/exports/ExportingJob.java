@@ -3,7 +3,7 @@ package dev.quorumgate.state.exports;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.push.ExportReplica;
@@ -93,7 +93,7 @@ final class ExportingJob {
 
     Job job() {
         Instant now = Instant.ofEpochSecond(0, after(0));
-        return JobList.of(new JobJudge(node.latest(), Permissions.ALL, now), "etl"::equals)
+        return JobList.of(new JobEvaluator(node.latest(), Permissions.ALL, now), "etl"::equals)
                 .page(0, 1)
                 .get(0);
     }

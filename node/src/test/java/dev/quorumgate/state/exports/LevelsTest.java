@@ -14,7 +14,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.model.Job;
-import dev.quorumgate.gateway.rules.LevelRecounter;
+import dev.quorumgate.gateway.rules.GaugeSumRecounter;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.apply.TestRules;
@@ -160,7 +160,7 @@ class LevelsTest {
 
     private double recountAfter(long seconds) {
         Instant now = Instant.ofEpochSecond(0, etl.after(seconds) - 1);
-        new LevelRecounter(etl.node::latest, etl.node.replica::append, () -> true).run(now);
+        new GaugeSumRecounter(etl.node::latest, etl.node.replica::append, () -> true).run(now);
         return etl.value("inflight");
     }
 

@@ -10,12 +10,12 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -246,7 +246,7 @@ class ProcessIdentityTest {
     @Test
     void aSenderFromFormat7IsRecognized() {
         rows("id=p", 1000);
-        Groups view = Groups.EMPTY;
+        StateView view = StateView.EMPTY;
         int before = etl.node.replica.log().size();
         rows("id=p", 1001);
         rows("id=p pod=a", 1002);
@@ -267,7 +267,7 @@ class ProcessIdentityTest {
                 .family()
                 .cursor();
         assertThat(total.nextMetric()).isTrue();
-        assertThat(Gains.decode(total.value()).getCounter().getValue()).isEqualTo(1002);
+        assertThat(CumulativeToDelta.decode(total.value()).getCounter().getValue()).isEqualTo(1002);
     }
 
     @Test
@@ -290,7 +290,7 @@ class ProcessIdentityTest {
         List<Outcome> warned = List.of(new Outcome.Exported(
                 RefusedPoints.NONE, Outcome.Cause.LIMIT, 0, List.of(new Warning(Warning.Kind.FELL, "rows"))));
 
-        assertThat(Groups.EMPTY.history().batches().with(origin, warned, 1).outcomesOf(origin))
+        assertThat(StateView.EMPTY.history().batches().with(origin, warned, 1).outcomesOf(origin))
                 .contains(warned);
     }
 }

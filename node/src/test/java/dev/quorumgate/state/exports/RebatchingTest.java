@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
@@ -109,7 +109,7 @@ class RebatchingTest {
                 .family()
                 .cursor();
         while (series.nextMetric()) {
-            var value = Gains.decode(series.value());
+            var value = CumulativeToDelta.decode(series.value());
             values.add(value.getCounter().getValue() + value.getGauge().getValue());
         }
         return values;

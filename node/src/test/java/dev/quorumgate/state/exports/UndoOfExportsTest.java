@@ -11,7 +11,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
-import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.StoreLimits;
@@ -94,7 +94,7 @@ class UndoOfExportsTest {
                 etl.node.latest().family(KEY, "rows_total").orElseThrow().family();
         assertThat(rows.metricCount()).isEqualTo(20_000);
         for (MetricCursor series = rows.cursor(); series.nextMetric(); ) {
-            assertThat(Gains.decode(series.value()).getCounter().getValue()).isEqualTo(2);
+            assertThat(CumulativeToDelta.decode(series.value()).getCounter().getValue()).isEqualTo(2);
         }
     }
 }

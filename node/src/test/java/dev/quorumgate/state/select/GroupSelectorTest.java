@@ -153,7 +153,7 @@ class GroupSelectorTest {
     private static boolean chooses(GroupSelector selector, GroupingKey key) {
         try {
             return new Selection(selector, Selection.STEPS_MAX).chooses(key);
-        } catch (TooMuchToMatchException e) {
+        } catch (SelectorTooExpensiveException e) {
             throw new AssertionError(e);
         }
     }

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -26,7 +26,7 @@ class SelectionTest {
     private static final LabelMatcher SLOW = Selectors.matcher("job", MATCHES, "(?:a?){480}z");
 
     @Test
-    void limitsTheCostOfPatterns() throws TooMuchToMatchException {
+    void limitsTheCostOfPatterns() throws SelectorTooExpensiveException {
         LabelMatcher pattern = Selectors.matcher("job", MATCHES, "a.*");
         long one = pattern.programSize() * 4L;
         Selection selection = new Selection(Selectors.of(List.of(pattern)), 2 * one);
@@ -35,13 +35,13 @@ class SelectionTest {
         assertThat(selection.chooses(key("bcd"))).isFalse();
         assertThat(selection.chooses(key("abc", "x", "any"))).as("remembered").isTrue();
         assertThatThrownBy(() -> selection.chooses(key("cde")))
-                .isInstanceOf(TooMuchToMatchException.class)
+                .isInstanceOf(SelectorTooExpensiveException.class)
                 .hasMessageStartingWith("the patterns take too long to match: " + 3 * one
                         + " steps for the first 4 groups, at most " + 2 * one + " are possible");
     }
 
     @Test
-    void evaluatesPatternsLast() throws TooMuchToMatchException {
+    void evaluatesPatternsLast() throws SelectorTooExpensiveException {
         GroupSelector selector = Selectors.of(List.of(SLOW, Selectors.matcher("zone", EQUAL, "eu")));
 
         assertThat(new Selection(selector, 0).chooses(key("aaa", "zone", "us"))).isFalse();
@@ -49,7 +49,7 @@ class SelectionTest {
     }
 
     @Test
-    void cachesALimitedNumberOfValues() throws TooMuchToMatchException {
+    void cachesALimitedNumberOfValues() throws SelectorTooExpensiveException {
         LabelMatcher pattern = Selectors.matcher("job", MATCHES, "x");
         List<GroupingKey> keys = new ArrayList<>();
         IntStream.range(1_000_000, 1_000_000 + Selection.REMEMBERED_MAX + 1)
@@ -65,7 +65,7 @@ class SelectionTest {
         assertThat(selection.chooses(keys.get(keys.size() - 1))).isFalse();
         assertThatThrownBy(() -> selection.chooses(keys.get(keys.size() - 1)))
                 .as("each time it is asked about the one value too many")
-                .isInstanceOf(TooMuchToMatchException.class);
+                .isInstanceOf(SelectorTooExpensiveException.class);
     }
 
     @Test
@@ -73,24 +73,24 @@ class SelectionTest {
         Selection selection = new Selection(Selectors.of(List.of(SLOW)), Selection.STEPS_MAX);
 
         assertThatThrownBy(() -> selection.chooses(key("a".repeat(6_000_000))))
-                .isInstanceOf(TooMuchToMatchException.class);
+                .isInstanceOf(SelectorTooExpensiveException.class);
     }
 
     @Test
     void deletesNothingWhenTheMatchersExceedTheirLimit() {
-        Groups groups = CommandExecutor.apply(Groups.EMPTY, new Batch(1, 1, List.of(TestPushes.put(key("az")))))
+        StateView groups = CommandExecutor.apply(StateView.EMPTY, new Batch(1, 1, List.of(TestPushes.put(key("az")))))
                 .next();
         GroupSelector selector = Selectors.of(List.of(SLOW));
         long needed = SLOW.programSize() * 3L;
 
-        Transition refused = CommandExecutor.apply(
+        StateTransition refused = CommandExecutor.apply(
                 groups,
                 new Batch(
                         2,
                         2,
                         List.of(new Command.DeleteMatching(
                                 selector, OptionalLong.empty(), needed - 1, OptionalLong.empty()))));
-        Transition done = CommandExecutor.apply(
+        StateTransition done = CommandExecutor.apply(
                 groups,
                 new Batch(
                         2,

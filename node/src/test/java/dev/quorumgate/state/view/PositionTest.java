@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 class PositionTest {
     @Test
     void hashesTheNumberOfCommandsAndTheTime() {
-        Groups.Position one = afterDeletions(1, 10);
-        Groups.Position another = afterDeletions(2, 10);
-        Groups.Position later = afterDeletions(1, 11);
+        StateView.Position one = afterDeletions(1, 10);
+        StateView.Position another = afterDeletions(2, 10);
+        StateView.Position later = afterDeletions(1, 11);
 
         assertThat(one.stateHash()).isEqualTo(another.stateHash()).isEqualTo(later.stateHash());
         assertThat(one.comparableHash())
@@ -24,9 +24,9 @@ class PositionTest {
                 .isNotEqualTo(later.comparableHash());
     }
 
-    private static Groups.Position afterDeletions(int count, long nanos) {
+    private static StateView.Position afterDeletions(int count, long nanos) {
         Command nothing = new Command.Delete(TestPushes.key("a"));
-        return CommandExecutor.apply(Groups.EMPTY, new Batch(0, nanos, Collections.nCopies(count, nothing)))
+        return CommandExecutor.apply(StateView.EMPTY, new Batch(0, nanos, Collections.nCopies(count, nothing)))
                 .next()
                 .position();
     }

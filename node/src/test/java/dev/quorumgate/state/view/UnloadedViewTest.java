@@ -6,25 +6,25 @@ import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UnloadedViewTest {
     @Test
     void aNodeThatLoadsASnapshotKeepsItsAccessRulesAndNoGroups() {
-        Groups view = CommandExecutor.tried(
-                        CommandExecutor.tried(Groups.EMPTY, TestRules.set("access: [{user: ann, may: [admin]}]"))
+        StateView view = CommandExecutor.tried(
+                        CommandExecutor.tried(StateView.EMPTY, TestRules.set("access: [{user: ann, may: [admin]}]"))
                                 .next(),
                         TestRules.put(TestPushes.key("a"), "m 1\n"))
                 .next();
 
-        Groups unloaded = view.unloaded();
+        StateView unloaded = view.unloaded();
 
         assertThat(view.isLoaded()).isTrue();
         assertThat(unloaded.isLoaded()).isFalse();
         assertThat(unloaded.byKey().size()).isZero();
-        assertThat(Permissions.of(unloaded.rules().document(), List.of("eve")).mayAll(Right.ADMIN))
+        assertThat(Permissions.of(unloaded.rules().document(), List.of("eve")).mayAll(Permission.ADMIN))
                 .isFalse();
     }
 }

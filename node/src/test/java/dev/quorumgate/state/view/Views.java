@@ -14,14 +14,14 @@ public final class Views {
     private Views() {}
 
     /** Everything a view holds and derives. */
-    public static List<String> dump(Groups groups) {
+    public static List<String> dump(StateView groups) {
         List<String> lines = new ArrayList<>();
         lines.add(groups.position() + " series=" + groups.seriesCount());
         groups.byKey().forEachEntry((key, group) -> lines.add("group " + key + " " + group));
         groups.byName().forEachEntry((name, named) -> {
             lines.add("name " + name + " help=" + named.help() + " unit=" + named.unit() + " collisions="
                     + named.earlierCollisions());
-            for (SharedFamily.Holders holders : named.holders()) {
+            for (FamilyIndexEntry.Holders holders : named.holders()) {
                 lines.add("  " + holders.type() + " since " + holders.since());
                 holders.byKey().forEachEntry((key, duplicates) -> {
                     GroupFamily held = groups.family(key, name).orElseThrow();
@@ -55,7 +55,7 @@ public final class Views {
     }
 
     /** The hash of all that is stored, and all that a view derives from that. It is much quicker than {@link #dump}. */
-    public static List<Object> derived(Groups groups) {
+    public static List<Object> derived(StateView groups) {
         List<Object> parts = new ArrayList<>(List.of(
                 groups.position(),
                 groups.format(),
@@ -77,11 +77,11 @@ public final class Views {
     }
 
     /** The series that a scrape shows, without values: name, type, labels. */
-    public static List<String> exposedSeries(Groups groups) {
+    public static List<String> exposedSeries(StateView groups) {
         List<String> series = new ArrayList<>();
         groups.byName().forEachEntry((name, named) -> {
             if (!named.isWithheld()) {
-                for (SharedFamily.Holders holders : named.exposed()) {
+                for (FamilyIndexEntry.Holders holders : named.exposed()) {
                     holders.byKey().forEachEntry((key, duplicates) -> {
                         if (duplicates == 0
                                 && (!groups.isPartial() || groups.byKey().get(key) != null)) {
@@ -101,7 +101,7 @@ public final class Views {
     }
 
     /** The same view, made from the parts that a store keeps. */
-    public static Groups restored(Groups view) {
+    public static StateView restored(StateView view) {
         ViewBuilder builder = new ViewBuilder();
         view.byName()
                 .forEachEntry((name, named) -> builder.name(

@@ -17,7 +17,7 @@ import dev.quorumgate.state.apply.RandomRuleLog;
 import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command.Ping;
 import dev.quorumgate.state.command.Command.SetRules;
@@ -32,7 +32,7 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -124,11 +124,11 @@ class CommandCodecTest {
     void readsFormat1EntriesWithTheirOriginalMeaning() throws IOException {
         byte[] entry = HexFormat.of().parseHex(ENTRY_OF_FORMAT_1);
 
-        Transition step = CommandExecutor.apply(Groups.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
+        StateTransition step = CommandExecutor.apply(StateView.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
 
         // The hash that the version before had after it.
         assertThat(step.next().position())
-                .isEqualTo(new Groups.Position(5, 3, 1_700_000_000_000_000_000L, -6111616244661958936L));
+                .isEqualTo(new StateView.Position(5, 3, 1_700_000_000_000_000_000L, -6111616244661958936L));
         Group group = Objects.requireNonNull(step.next().byKey().get(TestPushes.key("a", "zone", "eu")));
         assertThat(group.failure().reason()).isEqualTo("because");
         assertThat(step.next().byKey().size()).isEqualTo(1);
@@ -175,7 +175,7 @@ class CommandCodecTest {
 
     @Test
     void readsRulesClientsAndPings() throws IOException {
-        List<Batch> batches = new ArrayList<>(new RandomRuleLog(1, Groups.EMPTY).batches(1000));
+        List<Batch> batches = new ArrayList<>(new RandomRuleLog(1, StateView.EMPTY).batches(1000));
         batches.addAll(new RandomRunLog(1).batches(300));
         for (Batch batch : batches) {
             byte[] entry = CommandCodec.encode(
@@ -213,7 +213,7 @@ class CommandCodecTest {
     void readsTheStepsOfLargeCommands() throws IOException {
         List<dev.quorumgate.state.command.Command> steps = List.of(
                 dev.quorumgate.state.command.Command.DeleteMatching.seenAt(
-                        Groups.EMPTY.position().sequence(), GroupSelector.ALL, OptionalLong.of(3)),
+                        StateView.EMPTY.position().sequence(), GroupSelector.ALL, OptionalLong.of(3)),
                 new dev.quorumgate.state.command.Command.DeleteGroups(
                         List.of(TestPushes.key("a")),
                         dev.quorumgate.state.command.Command.Purpose.DELETE,

@@ -13,7 +13,7 @@ import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.Views;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class GroupStoreTest {
     void theManifestOfASnapshotStaysSmall() throws IOException {
         Path snapshot = folder.resolve("snapshot");
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
-            Groups groups = store.load().groups();
+            StateView groups = store.load().groups();
             for (int i = 0; i < 200; i++) {
                 // The MANIFEST has the last key of each file.
                 groups = CommandExecutor.apply(
@@ -83,13 +83,13 @@ class GroupStoreTest {
         Random random = new Random(seed);
         List<Batch> log = switch (seed % 4) {
             case 0 -> new RandomLog(seed, 30).batchesWithHistory(80);
-            case 1 -> new RandomRuleLog(seed, Groups.EMPTY).batches(200);
+            case 1 -> new RandomRuleLog(seed, StateView.EMPTY).batches(200);
             case 2 -> new RandomExports(seed, true).batches(150);
             default -> new RandomRunLog(seed).batches(200);
         };
-        Groups atCheckpoint = Groups.EMPTY;
+        StateView atCheckpoint = StateView.EMPTY;
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
-            Groups groups = store.load().groups();
+            StateView groups = store.load().groups();
             for (int i = 0; i < log.size(); i++) {
                 groups = CommandExecutor.apply(groups, log.get(i)).next();
                 if (random.nextInt(5) == 0) {
@@ -149,7 +149,7 @@ class GroupStoreTest {
 
     @Test
     void aStoreWithRulesHasTheThirdFormat() throws Exception {
-        fill(folder.resolve("live"), new RandomRuleLog(1, Groups.EMPTY).batches(200), folder.resolve("checkpoint"));
+        fill(folder.resolve("live"), new RandomRuleLog(1, StateView.EMPTY).batches(200), folder.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
                 .isEqualTo(3);
@@ -160,7 +160,7 @@ class GroupStoreTest {
     void aSmallStoreKeepsFewWritesInMemory() throws IOException {
         String help = "x".repeat(100_000);
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
-            Groups groups = store.load().groups();
+            StateView groups = store.load().groups();
             for (int i = 0; i < 100; i++) {
                 Command push =
                         TestPushes.put(TestPushes.key("a"), TestPushes.described("m", help + i, TestPushes.metric(i)));
@@ -176,7 +176,7 @@ class GroupStoreTest {
     @Test
     void isEmptyAtFirst() throws IOException {
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
-            assertThat(store.load().groups()).isSameAs(Groups.EMPTY);
+            assertThat(store.load().groups()).isSameAs(StateView.EMPTY);
         }
     }
 
@@ -184,7 +184,7 @@ class GroupStoreTest {
     void aWipeLeavesOnlyWhatCameLater() throws IOException {
         List<Batch> log = new RandomLog(4, 0).batches(60);
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
-            Groups groups = store.load().groups();
+            StateView groups = store.load().groups();
             for (Batch batch : log) {
                 groups = CommandExecutor.apply(groups, batch).next();
             }
@@ -207,7 +207,7 @@ class GroupStoreTest {
     @Test
     void writesToACopyDoNotChangeTheCheckpoint() throws IOException {
         List<Batch> log = new RandomLog(3, 0).batches(60);
-        Groups half = fill(folder.resolve("live"), log.subList(0, 30), folder.resolve("checkpoint"));
+        StateView half = fill(folder.resolve("live"), log.subList(0, 30), folder.resolve("checkpoint"));
         WorkingCopy.make(Optional.of(folder.resolve("checkpoint")), folder.resolve("live"));
         fill(folder.resolve("live"), log.subList(30, 60), folder.resolve("later"));
 
@@ -219,7 +219,7 @@ class GroupStoreTest {
 
     @Test
     void storesTheIndexOfEntriesWithoutCommands() throws IOException {
-        Groups groups;
+        StateView groups;
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             groups = CommandExecutor.apply(
                             store.load().groups(),
@@ -330,9 +330,9 @@ class GroupStoreTest {
         }
     }
 
-    private static Groups fill(Path live, List<Batch> log, Path checkpoint) throws IOException {
+    private static StateView fill(Path live, List<Batch> log, Path checkpoint) throws IOException {
         try (GroupStore store = GroupStore.open(live, CLUSTER)) {
-            Groups groups = store.load().groups();
+            StateView groups = store.load().groups();
             for (Batch batch : log) {
                 groups = CommandExecutor.apply(groups, batch).next();
             }

@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LiveStoreTest {
     @Test
     void takesSnapshotsAgainAfterAWriteAndTheRebuildHaveFailed(@TempDir Path folder) throws IOException {
-        Groups view = CommandExecutor.tried(
-                        Groups.EMPTY,
+        StateView view = CommandExecutor.tried(
+                        StateView.EMPTY,
                         new Command.RecordFailure(
                                 GroupingKey.of(Map.of("job", "a")), "reason", StoreLimits.UNLIMITED, ""))
                 .next();

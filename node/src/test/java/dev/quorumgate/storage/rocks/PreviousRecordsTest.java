@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.RecentPushers;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -53,7 +53,7 @@ class PreviousRecordsTest {
         }
 
         try (GroupStore store = GroupStore.open(folder, "c1")) {
-            Groups groups = store.load().groups(); // its hash is compared with the one in the records
+            StateView groups = store.load().groups(); // its hash is compared with the one in the records
 
             assertThat(groups.position().sequence()).isEqualTo(3);
             Group group = Objects.requireNonNull(groups.byKey().get(TestPushes.key("a", "zone", "eu")));

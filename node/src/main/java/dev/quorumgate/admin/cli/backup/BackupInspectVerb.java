@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,8 +13,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "inspect",
         description = "Show what a backup contains, and check that the file is undamaged. Needs no running node.")
-public final class BackupInspectVerb extends Verb {
-    @Parameters(paramLabel = "FILE|DIR", description = BackupChoice.DESCRIPTION)
+public final class BackupInspectVerb extends CliCommand {
+    @Parameters(paramLabel = "FILE|DIR", description = BackupResolver.DESCRIPTION)
     private Path path = Path.of("");
 
     @Option(names = "--rules", description = "Print only the backup's rules, in the format that 'rules apply' accepts.")
@@ -22,7 +22,7 @@ public final class BackupInspectVerb extends Verb {
 
     @Override
     protected ExitCode run() throws IOException {
-        Path file = BackupChoice.newest(path, this::say);
+        Path file = BackupResolver.newest(path, this::say);
         if (printsRules) {
             out().print(BackupFile.readGroups(file, group -> {}).rest().rules());
         } else {

@@ -4,10 +4,10 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.recovery.BackupFile;
-import dev.quorumgate.cluster.recovery.Restore;
+import dev.quorumgate.cluster.recovery.BackupRestorer;
 import dev.quorumgate.common.text.Quantities;
-import dev.quorumgate.gateway.rules.UserReview;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.gateway.rules.AccessUserCheck;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ final class BackupReport {
                 .fact("index", Cell.of(manifest.position().index()))
                 .fact("term", Cell.of(manifest.position().term()))
                 .fact("groups", Cell.of(manifest.groups()))
-                .fact("series", Cell.of(Groups.pushedSeries(manifest.series(), manifest.groups())))
+                .fact("series", Cell.of(StateView.pushedSeries(manifest.series(), manifest.groups())))
                 .fact("hash", Cell.hash(facts.hash()))
                 .fact("taken", Cell.time(manifest.taken(), Instant.now()))
                 .fact("cluster_id", Cell.of(manifest.clusterId()))
@@ -41,11 +41,11 @@ final class BackupReport {
     }
 
     /** A warning if the restored rules name users, because a backup does not contain the web configuration. */
-    static Optional<String> neededUsers(Restore restore, List<String> startFlags) {
-        List<String> users = UserReview.of(restore.rules()).named();
+    static Optional<String> neededUsers(BackupRestorer restore, List<String> startFlags) {
+        List<String> users = AccessUserCheck.of(restore.rules()).named();
         return users.isEmpty() || startFlags.stream().anyMatch(flag -> flag.startsWith("--web.config.file="))
                 ? Optional.empty()
-                : Optional.of("warning: the access rules name " + UserReview.quoted(users)
+                : Optional.of("warning: the access rules name " + AccessUserCheck.quoted(users)
                         + ", and a backup contains no passwords; add the --web.config.file of the old nodes to the"
                         + " start command, or clients get 403");
     }

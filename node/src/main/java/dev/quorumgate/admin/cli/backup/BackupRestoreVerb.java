@@ -2,10 +2,10 @@ package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
-import dev.quorumgate.cluster.recovery.Restore;
+import dev.quorumgate.cluster.recovery.BackupRestorer;
 import dev.quorumgate.config.LocalService;
 import dev.quorumgate.config.Machine;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
                     + " For the data directory of the systemd service, the service's settings are the defaults."
                     + " Without a member list, the result is a single node."
         })
-public final class BackupRestoreVerb extends Verb {
+public final class BackupRestoreVerb extends CliCommand {
     @Parameters(paramLabel = "FILE", description = "The backup.")
     private Path file = Path.of("");
 
@@ -40,7 +40,7 @@ public final class BackupRestoreVerb extends Verb {
             description = "The name of this member. Default: that of the service, or n1.")
     private Optional<String> node = Optional.empty();
 
-    @Option(names = "--members", paramLabel = "LIST", description = NewMembers.DESCRIPTION)
+    @Option(names = "--members", paramLabel = "LIST", description = MembersOption.DESCRIPTION)
     private Optional<String> list = Optional.empty();
 
     @Option(
@@ -62,14 +62,14 @@ public final class BackupRestoreVerb extends Verb {
                 LocalService.of(System.getenv(), Machine.LOCAL).map(LocalService::readMember),
                 this::usage);
         try {
-            Restore complete = target.members().isPresent()
-                    ? Restore.among(
+            BackupRestorer complete = target.members().isPresent()
+                    ? BackupRestorer.among(
                             file,
                             target.storage(),
                             target.node(),
                             target.members().get())
-                    : Restore.alone(file, target.storage(), NewMembers.alone(target.node(), this::usage));
-            Restore restore = isWithoutRules ? complete.withoutRules() : complete;
+                    : BackupRestorer.alone(file, target.storage(), MembersOption.alone(target.node(), this::usage));
+            BackupRestorer restore = isWithoutRules ? complete.withoutRules() : complete;
             restore.requireFree();
             if (!isDryRun) {
                 target.createForService();

@@ -2,7 +2,7 @@ package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.cluster.recovery.BackupRewind;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
                     + " stop the pushes, save a backup, rewind it, and restore the cluster from the new file. Metrics, totals,"
                     + " runs and rules are kept."
         })
-public final class BackupRewindVerb extends Verb {
+public final class BackupRewindVerb extends CliCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup. It is not changed.")
     private Path file = Path.of("");
 

@@ -5,7 +5,7 @@ import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.StallGuard;
+import dev.quorumgate.admin.cli.base.IdleCallTimeout;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.proto.admin.BackupPart;
@@ -92,7 +92,7 @@ public final class BackupSaveVerb extends OnlineVerb {
                 .setAllowStale(isStaleAllowed)
                 .build();
         Duration first = timeout().compareTo(FIRST_PART) < 0 ? FIRST_PART : timeout();
-        try (StallGuard guard = StallGuard.of(first, timeout(), "no data arrived")) {
+        try (IdleCallTimeout guard = IdleCallTimeout.of(first, timeout(), "no data arrived")) {
             guard.run(() -> {
                 Iterator<BackupPart> parts = endpoints.stub().saveBackup(request);
                 while (parts.hasNext()) {

@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import java.io.IOException;
@@ -14,13 +14,13 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description =
                 "Check that a backup can be restored, by loading it as a node does at startup. Needs no running node.")
-public final class BackupVerifyVerb extends Verb {
-    @Parameters(paramLabel = "FILE|DIR", description = BackupChoice.DESCRIPTION)
+public final class BackupVerifyVerb extends CliCommand {
+    @Parameters(paramLabel = "FILE|DIR", description = BackupResolver.DESCRIPTION)
     private Path path = Path.of("");
 
     @Override
     protected ExitCode run() throws IOException {
-        Path file = BackupChoice.newest(path, this::say);
+        Path file = BackupResolver.newest(path, this::say);
         show(BackupReport.of(file, BackupFile.verify(file)).fact("intact", Cell.of(true, "yes")));
         return ExitCode.DONE;
     }

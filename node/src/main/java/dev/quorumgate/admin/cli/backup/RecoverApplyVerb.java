@@ -3,21 +3,21 @@ package dev.quorumgate.admin.cli.backup;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.ForceOption;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.VoterCheck;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.recovery.ApplyFaults;
-import dev.quorumgate.cluster.recovery.Presence;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.Recovery;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
 import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
-import dev.quorumgate.cluster.recovery.Restore;
-import dev.quorumgate.cluster.recovery.SurvivingFolders;
+import dev.quorumgate.cluster.recovery.BackupRestorer;
+import dev.quorumgate.cluster.recovery.RecoverySources;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.storage.folder.StartLine;
+import dev.quorumgate.storage.folder.ServeCommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
                     + " so lost members cannot rejoin it.",
             "The command fails while a majority of the old members is running."
         })
-public final class RecoverApplyVerb extends Verb {
+public final class RecoverApplyVerb extends CliCommand {
     private static final Set<String> ADDRESSES = Set.of(
             "cluster.listen-address", "cluster.advertise-address", "admin.listen-address", "admin.advertise-address");
 
@@ -58,7 +58,7 @@ public final class RecoverApplyVerb extends Verb {
     @Option(
             names = "--members",
             paramLabel = "LIST",
-            description = NewMembers.DESCRIPTION + " Default: only that member.")
+            description = MembersOption.DESCRIPTION + " Default: only that member.")
     private Optional<String> list = Optional.empty();
 
     @Option(names = "--yes", description = "Confirm. Without this flag, nothing changes.")
@@ -77,7 +77,7 @@ public final class RecoverApplyVerb extends Verb {
 
     @Override
     protected ExitCode run() throws IOException {
-        try (SurvivingFolders survivors = SurvivingFolders.take(folders)) {
+        try (RecoverySources survivors = RecoverySources.take(folders)) {
             RecoveryPlan plan = survivors.plan();
             return run(plan, survivors.lastStart(plan.best()));
         } catch (RefusedForSafetyException e) {
@@ -85,18 +85,18 @@ public final class RecoverApplyVerb extends Verb {
         }
     }
 
-    private ExitCode run(RecoveryPlan plan, StartLine lastStart) throws IOException {
+    private ExitCode run(RecoveryPlan plan, ServeCommandLine lastStart) throws IOException {
         String best = plan.best().identity().node();
         String node = name.orElse(best);
         if (list.isEmpty() && !node.equals(best)) {
             throw usage(
                     "the best directory belongs to '" + best + "'; use --members to set the address of '" + node + "'");
         }
-        Members members = list.map(text -> NewMembers.parse(text, node, this::usage))
-                .orElseGet(() -> new Members(List.of(self(plan, node))));
+        InitialMembers members = list.map(text -> MembersOption.parse(text, node, this::usage))
+                .orElseGet(() -> new InitialMembers(List.of(self(plan, node))));
         Recovery recovery = new Recovery(plan, BuildInfo.load().version(), Instant.now());
         recovery.requirePossible();
-        Presence presence = voterCheck.of(plan);
+        RunningVoters presence = voterCheck.of(plan);
         requireSense(plan, presence);
         ApplyFaults faults = plan.best().faults();
         boolean lacksConsent = !faults.isEmpty() && !skipsFailed;
@@ -118,9 +118,9 @@ public final class RecoverApplyVerb extends Verb {
         boolean alone =
                 list.isEmpty() && plan.best().identity().initialMembers().isEmpty();
         Recovery.Done done = recovery.apply((file, storage) -> alone
-                ? Restore.alone(file, storage, members.all().get(0))
-                : Restore.among(file, storage, node, members).ofTheOnlySurvivor());
-        StartLine start = done.restore()
+                ? BackupRestorer.alone(file, storage, members.all().get(0))
+                : BackupRestorer.among(file, storage, node, members).ofTheOnlySurvivor());
+        ServeCommandLine start = done.restore()
                 .startLine(before(plan, lastStart, members.named(node).orElseThrow()));
         Report report = BackupReport.of(done.file(), done.restore().facts())
                 .fact("copy", Cell.of(done.copy().toString()))
@@ -139,7 +139,7 @@ public final class RecoverApplyVerb extends Verb {
     }
 
     /** A new cluster shuts out the members of the old one, so this must not be the first attempt. */
-    private void requireSense(RecoveryPlan plan, Presence presence) throws RefusedForSafetyException {
+    private void requireSense(RecoveryPlan plan, RunningVoters presence) throws RefusedForSafetyException {
         String clusterId = plan.best().identity().clusterId();
         if (force.clusterId().equals(clusterId)) {
             return;
@@ -170,11 +170,11 @@ public final class RecoverApplyVerb extends Verb {
     }
 
     /** The previous flags that still apply. Another node needs other flags, and so does a node that moves. */
-    private static StartLine before(RecoveryPlan plan, StartLine lastStart, Member node) {
+    private static ServeCommandLine before(RecoveryPlan plan, ServeCommandLine lastStart, Member node) {
         boolean isWhereItWas = plan.configuration().voters().stream()
                 .anyMatch(voter -> voter.toString().equals(node.toString()));
         if (!plan.best().identity().node().equals(node.name())) {
-            return new StartLine(List.of());
+            return new ServeCommandLine(List.of());
         }
         if (lastStart.flags().isEmpty()) { // older versions do not store them
             return lastStart
@@ -192,10 +192,10 @@ public final class RecoverApplyVerb extends Verb {
                 .findFirst()
                 .orElseThrow(
                         () -> usage("the directories do not contain the address of '" + node + "'; use --members"));
-        return NewMembers.parse(list, node, this::usage).all().get(0);
+        return MembersOption.parse(list, node, this::usage).all().get(0);
     }
 
-    private static void addCommandsForTheOthers(Report report, Restore restore) {
+    private static void addCommandsForTheOthers(Report report, BackupRestorer restore) {
         Report.Section commands =
                 report.section("restore_commands").column("node").column("command");
         for (Member member : restore.members().except(restore.node())) {

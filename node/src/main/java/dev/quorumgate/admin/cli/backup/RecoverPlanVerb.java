@@ -2,12 +2,12 @@ package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.VoterCheck;
-import dev.quorumgate.cluster.recovery.Presence;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
 import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
-import dev.quorumgate.cluster.recovery.SurvivingFolders;
+import dev.quorumgate.cluster.recovery.RecoverySources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
                     + " If only one member survives, run the command on its machine.",
             "If the nodes stop at a log entry that cannot be applied, the plan lists the log commands that fail."
         })
-public final class RecoverPlanVerb extends Verb {
+public final class RecoverPlanVerb extends CliCommand {
     @Parameters(
             paramLabel = "DIR",
             arity = "1..*",
@@ -38,9 +38,9 @@ public final class RecoverPlanVerb extends Verb {
 
     @Override
     protected ExitCode run() throws IOException {
-        try (SurvivingFolders survivors = SurvivingFolders.take(folders)) {
+        try (RecoverySources survivors = RecoverySources.take(folders)) {
             RecoveryPlan plan = survivors.plan();
-            Presence presence = voterCheck.of(plan);
+            RunningVoters presence = voterCheck.of(plan);
             show(RecoveryReport.of(plan, presence));
             if (plan.isMajorityHere()) {
                 say(

@@ -5,9 +5,9 @@ import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.recovery.ApplyFaults;
 import dev.quorumgate.cluster.recovery.FolderSummary;
-import dev.quorumgate.cluster.recovery.Presence;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
-import dev.quorumgate.cluster.recovery.Skipped;
+import dev.quorumgate.cluster.recovery.SkippedCommand;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
@@ -17,7 +17,7 @@ final class RecoveryReport {
 
     private RecoveryReport() {}
 
-    static Report of(RecoveryPlan plan, Presence presence) {
+    static Report of(RecoveryPlan plan, RunningVoters presence) {
         FolderSummary best = plan.best();
         Report report = new Report()
                 .fact("cluster_id", Cell.of(best.identity().clusterId()))
@@ -58,7 +58,7 @@ final class RecoveryReport {
         }
         Report.Section voters =
                 report.section("answers").column("voter").column("address").column("answer");
-        for (Presence.Answer answer : presence.answers()) {
+        for (RunningVoters.Answer answer : presence.answers()) {
             voters.row(Cell.of(answer.voter().name()), Cell.of(answer.voter().adminAddress()), Cell.of(answer.text()));
         }
         addSkipped(report, best.faults());
@@ -74,7 +74,7 @@ final class RecoveryReport {
                 .column("source")
                 .column("users")
                 .column("error");
-        for (Skipped each : faults.skipped()) {
+        for (SkippedCommand each : faults.skipped()) {
             skipped.row(
                     Cell.of(each.index()),
                     Cell.of(each.time().truncatedTo(ChronoUnit.MILLIS).toString()),

@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.cli.backup;
 
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.config.LocalService.MemberSettings;
 import dev.quorumgate.config.MemberListParser;
-import dev.quorumgate.storage.folder.StartLine;
+import dev.quorumgate.storage.folder.ServeCommandLine;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
  * @param members of the new cluster; empty for a single node
  * @param service the systemd service on this machine, even if it has another data directory
  */
-record RestoreTarget(Path storage, String node, Optional<Members> members, Optional<MemberSettings> service) {
+record RestoreTarget(Path storage, String node, Optional<InitialMembers> members, Optional<MemberSettings> service) {
     private static final String DEFAULT_NODE = "n1";
 
     /**
@@ -53,14 +53,14 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
                         .filter(own -> list.isEmpty()
                                 || parsed(list).flatMap(all -> all.named(own)).isPresent()))
                 .orElse(DEFAULT_NODE);
-        return new RestoreTarget(storage, node, members.map(text -> NewMembers.parse(text, node, usage)), service);
+        return new RestoreTarget(storage, node, members.map(text -> MembersOption.parse(text, node, usage)), service);
     }
 
     /** A node that is started by hand beside the service serves the same data, so it gets the same protection. */
-    String startCommand(UnaryOperator<StartLine> withMembership) {
+    String startCommand(UnaryOperator<ServeCommandLine> withMembership) {
         return owner().isPresent()
                 ? "sudo systemctl start quorumgate"
-                : withMembership.apply(new StartLine(securityFlags())).toString();
+                : withMembership.apply(new ServeCommandLine(securityFlags())).toString();
     }
 
     /** Restored files get the owner of their directory, and the unit corrects the owner only in its default directory. */
@@ -87,9 +87,9 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
             if (!own.name().equals(node)) {
                 changes.add("set --cluster.node-id=" + node);
             }
-            members.map(Members::canonical)
+            members.map(InitialMembers::canonical)
                     .filter(list -> !parsed(own.initialMembers())
-                            .map(Members::canonical)
+                            .map(InitialMembers::canonical)
                             .equals(Optional.of(list)))
                     .ifPresent(list -> changes.add("set --cluster.initial-members=" + list));
             if (own.joins()) {
@@ -107,7 +107,7 @@ record RestoreTarget(Path storage, String node, Optional<Members> members, Optio
         return service.filter(each -> each.owns(storage));
     }
 
-    private static Optional<Members> parsed(Optional<String> list) {
+    private static Optional<InitialMembers> parsed(Optional<String> list) {
         return list.flatMap(text -> MemberListParser.parse(text, problem -> {}));
     }
 }

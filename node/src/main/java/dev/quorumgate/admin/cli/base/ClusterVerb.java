@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
  * A command with the flags for connecting to a cluster. Most commands need one connection, and extend
  * {@link OnlineVerb}. A command that waits for the user connects for each step, so that the wait has no timeout.
  */
-public abstract class ClusterVerb extends Verb {
+public abstract class ClusterVerb extends CliCommand {
     /** The additional time for a command that concerns many groups, which the cluster does in steps. */
     protected static final Duration STEPS = Duration.ofMinutes(2);
 

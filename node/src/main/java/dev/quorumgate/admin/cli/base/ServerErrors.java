@@ -4,7 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.proto.admin.NoQuorum;
 import dev.quorumgate.proto.admin.QuorumSafety;
 import dev.quorumgate.proto.admin.Refusal;
@@ -50,7 +50,7 @@ public final class ServerErrors {
 
     /** A connection that could not be established. */
     static CliException unreachable(String address, StatusRuntimeException failure) {
-        Optional<String> ofTls = TlsRefusals.reason(failure);
+        Optional<String> ofTls = HandshakeFailureLogger.reason(failure);
         if (ofTls.isPresent()) {
             return new CliException(ExitCode.AUTHENTICATION, address + ": " + ofTls.get());
         }
@@ -81,7 +81,7 @@ public final class ServerErrors {
         if (detail(failure, Silence.class).isPresent()) {
             return new CliException(ExitCode.UNREACHABLE, text);
         }
-        return TlsRefusals.reason(failure)
+        return HandshakeFailureLogger.reason(failure)
                 .map(reason -> new CliException(ExitCode.AUTHENTICATION, reason))
                 // there was a connection, and it may have carried the call
                 .orElseGet(() -> new CliException(

@@ -26,7 +26,7 @@ public final class VerbGroup implements Runnable {
     private boolean isHelpWanted;
 
     /** A command with its subcommands. */
-    public static CommandLine of(String noun, String description, List<Verb> verbs) {
+    public static CommandLine of(String noun, String description, List<CliCommand> verbs) {
         CommandLine group = new CommandLine(new VerbGroup());
         group.getCommandSpec().name(noun).usageMessage().description(description);
         verbs.forEach(group::addSubcommand);

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** The help of a command. It describes the command's own flags, and only names those that most commands share. */
 public final class VerbHelp extends Help {
-    /** The flags of {@link Verb}, {@link ClusterVerb} and {@link TlsFlags} have at least this order. */
+    /** The flags of {@link CliCommand}, {@link ClusterVerb} and {@link TlsFlags} have at least this order. */
     private static final int SHARED_ORDER = 90;
 
     private static final int NAMES_IN_A_LINE = 7;

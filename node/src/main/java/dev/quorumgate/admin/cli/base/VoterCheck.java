@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.base;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.recovery.Presence;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.common.tls.MutualTls;
@@ -38,13 +38,13 @@ public final class VoterCheck {
     private TlsFlags tls = new TlsFlags();
 
     /** An answer, with the leader that it names. */
-    private record Reply(Presence.Answer answer, String leader) {
-        static Reply without(Member voter, Presence.Kind kind, String why) {
-            return new Reply(new Presence.Answer(voter, kind, why), "");
+    private record Reply(RunningVoters.Answer answer, String leader) {
+        static Reply without(Member voter, RunningVoters.Kind kind, String why) {
+            return new Reply(new RunningVoters.Answer(voter, kind, why), "");
         }
     }
 
-    public Presence of(RecoveryPlan plan) {
+    public RunningVoters of(RecoveryPlan plan) {
         // Without a certificate, the check still sees which members listen.
         Optional<MutualTls> identity = tls.tls(LocalService.of(System.getenv(), Machine.LOCAL)
                 .filter(service -> service.tls()
@@ -54,12 +54,12 @@ public final class VoterCheck {
         List<CompletableFuture<Reply>> asked = plan.configuration().allVoters().stream()
                 .map(voter -> PortCheck.problem(voter.adminAddress(), upTo(CONNECT_MAX))
                         .thenApplyAsync(
-                                problem -> problem.map(why -> Reply.without(voter, Presence.Kind.SILENT, why))
+                                problem -> problem.map(why -> Reply.without(voter, RunningVoters.Kind.SILENT, why))
                                         .orElseGet(() -> ask(voter, clusterId, identity)),
                                 VoterCheck::onThread))
                 .toList();
         List<Reply> replies = asked.stream().map(CompletableFuture::join).toList();
-        return new Presence(
+        return new RunningVoters(
                 replies.stream().map(Reply::answer).toList(),
                 replies.stream()
                         .map(Reply::leader)
@@ -85,25 +85,25 @@ public final class VoterCheck {
             StatusReply status = endpoint.stub().status(StatusRequest.getDefaultInstance());
             if (!status.getClusterId().equals(clusterId)) {
                 return Reply.without(
-                        voter, Presence.Kind.SILENT, "the node at " + address + " does not belong to this cluster");
+                        voter, RunningVoters.Kind.SILENT, "the node at " + address + " does not belong to this cluster");
             }
             return isMember(voter, status)
-                    ? new Reply(new Presence.Answer(voter, Presence.Kind.ANSWERS, ""), status.getLeader())
+                    ? new Reply(new RunningVoters.Answer(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())
                     : new Reply(
-                            new Presence.Answer(
+                            new RunningVoters.Answer(
                                     voter,
-                                    Presence.Kind.SILENT,
+                                    RunningVoters.Kind.SILENT,
                                     "the node at " + address + " has another data directory"),
                             status.getLeader());
         } catch (StatusRuntimeException e) {
             return Reply.without(
                     voter,
-                    Presence.Kind.LISTENS,
+                    RunningVoters.Kind.LISTENS,
                     String.valueOf(ServerErrors.of(e).getMessage()));
         } catch (CliException e) {
             // further lines explain how to name endpoints, but here these come from the folder
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-            return Reply.without(voter, Presence.Kind.LISTENS, why);
+            return Reply.without(voter, RunningVoters.Kind.LISTENS, why);
         }
     }
 

@@ -1,6 +1,6 @@
 /**
  * What all commands share: flags, connections, errors and exit codes. Start at
- * {@link dev.quorumgate.admin.cli.base.Verb}.
+ * {@link dev.quorumgate.admin.cli.base.CliCommand}.
  */
 @NullMarked
 package dev.quorumgate.admin.cli.base;

@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.complete;
 
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "  zsh:  source <(quorumgate completion zsh)",
             "  fish: quorumgate completion fish | source"
         })
-public final class CompletionVerb extends Verb {
+public final class CompletionVerb extends CliCommand {
     /** The supported shells. */
     enum Shell {
         BASH,

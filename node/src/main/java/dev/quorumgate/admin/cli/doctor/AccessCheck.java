@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.doctor;
 
-import dev.quorumgate.gateway.rules.Logins;
-import dev.quorumgate.gateway.rules.UserReview;
+import dev.quorumgate.gateway.rules.AuthenticationConfig;
+import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,16 +19,16 @@ final class AccessCheck {
     static void run(List<DiagnoseReply> replies, Findings findings) {
         List<DiagnoseReply> known =
                 replies.stream().filter(DiagnoseReply::hasLogins).toList();
-        Map<String, Logins> logins = new HashMap<>();
-        known.forEach(reply -> logins.put(reply.getReport().getMember().getName(), Logins.of(reply.getLogins())));
+        Map<String, AuthenticationConfig> logins = new HashMap<>();
+        known.forEach(reply -> logins.put(reply.getReport().getMember().getName(), AuthenticationConfig.of(reply.getLogins())));
         known.stream()
                 .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
-                .ifPresent(newest -> check(new UserReview(newest.getAccessUsersList()), logins, findings));
+                .ifPresent(newest -> check(new AccessUserCheck(newest.getAccessUsersList()), logins, findings));
     }
 
-    private static void check(UserReview rules, Map<String, Logins> logins, Findings findings) {
-        List<UserReview.Problem> problems = rules.problems(logins);
-        for (UserReview.Problem problem : problems) {
+    private static void check(AccessUserCheck rules, Map<String, AuthenticationConfig> logins, Findings findings) {
+        List<AccessUserCheck.Problem> problems = rules.problems(logins);
+        for (AccessUserCheck.Problem problem : problems) {
             String where = String.join(", ", problem.members());
             if (problem.locksOut()) {
                 findings.error(ACCESS, where, problem.what(), problem.advice());
@@ -39,7 +39,7 @@ final class AccessCheck {
         if (!problems.isEmpty()) {
             return; // they already name the members that differ
         }
-        Map<Logins, List<String>> members = UserReview.membersByLogins(logins);
+        Map<AuthenticationConfig, List<String>> members = AccessUserCheck.membersByLogins(logins);
         String found = members.entrySet().stream()
                 .map(same -> String.join(", ", same.getValue())
                         + (same.getValue().size() == 1 ? " has " : " have ")

@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.cli.doctor;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.proto.admin.Alarm;
 import dev.quorumgate.proto.admin.AlarmKind;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -28,17 +28,17 @@ public final class ClusterCheck {
     private static final String VERSIONS = "versions";
 
     private final StatusReply status;
-    private final SilentMembers silent;
+    private final UnreachableMemberFindings silent;
     private final Findings findings;
 
-    private ClusterCheck(StatusReply status, SilentMembers silent, Findings findings) {
+    private ClusterCheck(StatusReply status, UnreachableMemberFindings silent, Findings findings) {
         this.status = status;
         this.silent = silent;
         this.findings = findings;
     }
 
     /** Checks what a node reports about the whole cluster. */
-    static void run(StatusReply status, SilentMembers silent, Findings findings) {
+    static void run(StatusReply status, UnreachableMemberFindings silent, Findings findings) {
         ClusterCheck check = new ClusterCheck(status, silent, findings);
         if (!hasCluster(status)) {
             check.start();
@@ -71,7 +71,7 @@ public final class ClusterCheck {
     public static Optional<String> missingVotes(StatusReply status) {
         int voters = status.getQuorum().getVoters();
         int members = memberAddresses(status).size();
-        return Configuration.lacksVotes(voters, members)
+        return ClusterConfiguration.lacksVotes(voters, members)
                 ? Optional.of("only " + voters + " of " + members
                         + " members are voters, so the loss of one voter stops all pushes")
                 : Optional.empty();
@@ -244,7 +244,7 @@ public final class ClusterCheck {
     }
 
     private String commandFor(MemberAddress waiting) {
-        return WaitingNode.commandFor(
+        return JoiningNode.commandFor(
                 Member.of(waiting),
                 memberAddresses(status).stream().map(Member::of).toList());
     }

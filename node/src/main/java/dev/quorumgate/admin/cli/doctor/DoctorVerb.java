@@ -87,7 +87,7 @@ public final class DoctorVerb extends OnlineVerb {
         } catch (CliException | StatusRuntimeException e) {
             unanswered = Optional.of(e); // show the results so far first
         }
-        SilentMembers silent = new SilentMembers(status.orElse(StatusReply.getDefaultInstance()));
+        UnreachableMemberFindings silent = new UnreachableMemberFindings(status.orElse(StatusReply.getDefaultInstance()));
         reachable.report(silent, findings);
         List<DiagnoseReply> replies = List.of();
         try {
@@ -106,7 +106,7 @@ public final class DoctorVerb extends OnlineVerb {
         silent.report(findings);
         if (scrapeConfig != null) {
             String text = read("--scrape-config", scrapeConfig);
-            ScrapeConfigCheck.run(text, cluster(status), ScrapeAccess.ask(endpoints, replies, findings), findings);
+            ScrapeConfigCheck.run(text, cluster(status), ScrapeAuthCheck.ask(endpoints, replies, findings), findings);
         }
         show(showsAll || format() != OutputFormat.TABLE ? findings.report() : findings.problems());
         if (unanswered.isPresent()) {
@@ -116,7 +116,7 @@ public final class DoctorVerb extends OnlineVerb {
     }
 
     private List<DiagnoseReply> check(
-            Endpoints endpoints, StatusReply status, SilentMembers silent, Findings findings) {
+            Endpoints endpoints, StatusReply status, UnreachableMemberFindings silent, Findings findings) {
         ClusterCheck.run(status, silent, findings);
         boolean hasCluster = ClusterCheck.hasCluster(status);
         List<String> names = status.getMembersList().stream()

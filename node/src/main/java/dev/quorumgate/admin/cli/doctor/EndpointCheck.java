@@ -31,7 +31,7 @@ final class EndpointCheck {
                 .toList();
     }
 
-    void report(SilentMembers silent, Findings findings) {
+    void report(UnreachableMemberFindings silent, Findings findings) {
         problems.forEach((endpoint, asked) -> {
             Optional<String> problem = asked.join();
             if (problem.isEmpty()) {

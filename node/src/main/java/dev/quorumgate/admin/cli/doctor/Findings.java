@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,13 +14,13 @@ public final class Findings {
 
     /** The severity. */
     public enum Level {
-        OK(Mood.GOOD),
-        WARNING(Mood.WARNING),
-        ERROR(Mood.BAD);
+        OK(CellStyle.GOOD),
+        WARNING(CellStyle.WARNING),
+        ERROR(CellStyle.BAD);
 
-        private final Mood mood;
+        private final CellStyle mood;
 
-        Level(Mood mood) {
+        Level(CellStyle mood) {
             this.mood = mood;
         }
 
@@ -95,8 +95,8 @@ public final class Findings {
     private Report withCounts(Report report) {
         long errors = count(Level.ERROR);
         long warnings = count(Level.WARNING);
-        return report.fact("errors", Cell.of(errors).in(errors == 0 ? Mood.GOOD : Mood.BAD))
-                .fact("warnings", Cell.of(warnings).in(warnings == 0 ? Mood.GOOD : Mood.WARNING))
+        return report.fact("errors", Cell.of(errors).in(errors == 0 ? CellStyle.GOOD : CellStyle.BAD))
+                .fact("warnings", Cell.of(warnings).in(warnings == 0 ? CellStyle.GOOD : CellStyle.WARNING))
                 .fact("passed", Cell.of(count(Level.OK)));
     }
 

@@ -3,9 +3,9 @@ package dev.quorumgate.admin.cli.doctor;
 import dev.quorumgate.admin.cli.base.HttpRequests;
 import dev.quorumgate.admin.cli.base.JvmProxy;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.tls.Authorities;
+import dev.quorumgate.common.tls.CaCertificates;
 import dev.quorumgate.common.tls.CertificateProbe;
-import dev.quorumgate.common.tls.TrustPath;
+import dev.quorumgate.common.tls.CertificateChain;
 import dev.quorumgate.http.auth.MembershipHeaders;
 import java.io.IOException;
 import java.net.URI;
@@ -46,16 +46,16 @@ final class HttpCheck {
     private final SSLContext trust;
     private final List<X509Certificate> authorities;
     private final String clusterId;
-    private final SilentMembers silent;
+    private final UnreachableMemberFindings silent;
     private final Findings findings;
 
     /**
      * @param authorities the CAs for {@code https}; those of the system if empty
      * @param clusterId empty if it is not known
      */
-    HttpCheck(List<X509Certificate> authorities, String clusterId, SilentMembers silent, Findings findings)
+    HttpCheck(List<X509Certificate> authorities, String clusterId, UnreachableMemberFindings silent, Findings findings)
             throws GeneralSecurityException {
-        this.trust = authorities.isEmpty() ? SSLContext.getDefault() : Authorities.clientContext(authorities);
+        this.trust = authorities.isEmpty() ? SSLContext.getDefault() : CaCertificates.clientContext(authorities);
         this.authorities = authorities;
         this.clusterId = clusterId;
         this.silent = silent;
@@ -125,7 +125,7 @@ final class HttpCheck {
 
     /** No node knows the certificate of a load balancer, so no other check sees it. */
     private void checkCertificate(String url, List<X509Certificate> chain) {
-        X509Certificate served = TrustPath.of(chain, authorities).firstToExpire();
+        X509Certificate served = CertificateChain.of(chain, authorities).firstToExpire();
         new CertificateCheck(url, Instant.now(), findings)
                 .served(
                         served.getSubjectX500Principal().getName(),

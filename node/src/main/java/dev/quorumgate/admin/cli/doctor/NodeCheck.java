@@ -46,7 +46,7 @@ final class NodeCheck {
     }
 
     /** Checks what a node reports about itself. */
-    static void run(DiagnoseReply reply, Instant now, SilentMembers silent, Findings findings) {
+    static void run(DiagnoseReply reply, Instant now, UnreachableMemberFindings silent, Findings findings) {
         NodeCheck check = new NodeCheck(reply, now, findings);
         for (DiagnoseReply.Reach reach : reply.getReachList()) {
             if (!silent.takeReach(check.name, reach)) {

@@ -28,7 +28,7 @@ public final class ScrapeConfigCheck {
                     + " and honor_labels: true, and one on every node with params: {\"collect[]\": [node]}";
 
     private final Cluster cluster;
-    private final ScrapeAccess access;
+    private final ScrapeAuthCheck access;
     private final Findings findings;
 
     /**
@@ -45,7 +45,7 @@ public final class ScrapeConfigCheck {
         }
     }
 
-    private ScrapeConfigCheck(Cluster cluster, ScrapeAccess access, Findings findings) {
+    private ScrapeConfigCheck(Cluster cluster, ScrapeAuthCheck access, Findings findings) {
         this.access = access;
         this.cluster = cluster;
         this.findings = findings;
@@ -56,7 +56,7 @@ public final class ScrapeConfigCheck {
      *
      * @param text of the file
      */
-    static void run(String text, Cluster cluster, ScrapeAccess access, Findings findings) {
+    static void run(String text, Cluster cluster, ScrapeAuthCheck access, Findings findings) {
         new ScrapeConfigCheck(cluster, access, findings).check(text);
     }
 

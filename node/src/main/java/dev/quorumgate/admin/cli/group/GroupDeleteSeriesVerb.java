@@ -4,7 +4,7 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.DeleteSeriesReply;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
                 + " 'group restore' undoes the deletion.")
 public final class GroupDeleteSeriesVerb extends OnlineVerb {
     @Mixin
-    private GroupLabels group = new GroupLabels();
+    private GroupingKeyOptions group = new GroupingKeyOptions();
 
     @Option(
             names = "--match",
@@ -98,7 +98,7 @@ public final class GroupDeleteSeriesVerb extends OnlineVerb {
         }
         Report.Section series =
                 report.section("series").column("name", "METRIC").column("labels");
-        reply.getMatchingList().forEach(each -> series.row(Cell.of(each.getName()), Texts.group(each.getLabelsList())));
+        reply.getMatchingList().forEach(each -> series.row(Cell.of(each.getName()), CliMessages.group(each.getLabelsList())));
         return report;
     }
 

@@ -4,7 +4,7 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
@@ -82,7 +82,7 @@ public final class GroupDeleteVerb extends OnlineVerb {
     private ExitCode deleted(Endpoints endpoints, DeleteGroupsRequest.Builder request) {
         DeleteGroupsReply reply = endpoints.stub().deleteGroups(request.build());
         show(new Report().fact("deleted", Cell.of(reply.getGroups())));
-        Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
         if (reply.getDisplaced() > 0) {
             say("warning: this has displaced an earlier version of " + reply.getDisplaced()
                     + " of these groups from the trash; only a backup has that version now");

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
                 "Show the metrics of one group, and the rules that apply to it. With -o json or yaml, also show its push times.")
 public final class GroupGetVerb extends OnlineVerb {
     @Mixin
-    private GroupLabels group = new GroupLabels();
+    private GroupingKeyOptions group = new GroupingKeyOptions();
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
@@ -45,9 +45,9 @@ public final class GroupGetVerb extends OnlineVerb {
         }
         GroupSummary summary = reply.getSummary();
         show(new Report()
-                .fact("labels", Texts.group(summary.getLabelsList()))
-                .fact("push_time", Texts.time(summary.getPushNanos()))
-                .fact("failure_time", Texts.time(summary.getFailureNanos()))
+                .fact("labels", CliMessages.group(summary.getLabelsList()))
+                .fact("push_time", CliMessages.time(summary.getPushNanos()))
+                .fact("failure_time", CliMessages.time(summary.getFailureNanos()))
                 .fact("failure_reason", Cell.of(summary.getFailureReason()))
                 .fact("failure_source", Cell.of(summary.getFailureSource()))
                 .fact("families", Cell.of(summary.getFamilies()))
@@ -55,7 +55,7 @@ public final class GroupGetVerb extends OnlineVerb {
                 .fact("bytes", Cell.bytes(summary.getBytes()))
                 .fact("failing", summary.getFailing().isEmpty() ? Cell.nothing() : Cell.of(summary.getFailing()))
                 .fact("aggregated", Cell.of(summary.getAggregated()))
-                .fact("expiry_time", Texts.time(summary.getExpiryNanos()))
+                .fact("expiry_time", CliMessages.time(summary.getExpiryNanos()))
                 .fact("rules", Cell.of(List.copyOf(summary.getRulesList())))
                 .fact("exposition", Cell.of(reply.getExposition())));
         return ExitCode.DONE;
@@ -70,7 +70,7 @@ public final class GroupGetVerb extends OnlineVerb {
         }
         if (summary.getExpiryNanos() != 0) {
             say("without a push, " + (summary.getExpired() ? "its push time expires " : "it expires ")
-                    + Texts.time(summary.getExpiryNanos()).text());
+                    + CliMessages.time(summary.getExpiryNanos()).text());
         }
     }
 

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.group;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
@@ -85,9 +85,9 @@ public final class GroupListVerb extends OnlineVerb {
 
     static void add(Report.Section groups, GroupSummary group) {
         groups.row(
-                Texts.group(group.getLabelsList()),
-                Texts.time(group.getPushNanos()),
-                Texts.time(group.getFailureNanos()),
+                CliMessages.group(group.getLabelsList()),
+                CliMessages.time(group.getPushNanos()),
+                CliMessages.time(group.getFailureNanos()),
                 group.getExpired() ? Cell.of(0L, "expired") : Cell.of(group.getFamilies()),
                 Cell.of(group.getSeries()),
                 Cell.bytes(group.getBytes()));

@@ -5,7 +5,7 @@ import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
@@ -127,9 +127,9 @@ public final class GroupRestoreVerb extends OnlineVerb {
         for (ListDeletionsReply.Deletion each : reply.getDeletionsList()) {
             deletions.row(
                     Cell.of(each.getId()),
-                    Texts.time(each.getTimeNanos()),
+                    CliMessages.time(each.getTimeNanos()),
                     Cell.of(each.getGroups()),
-                    Texts.group(each.getFirstGroupList()));
+                    CliMessages.group(each.getFirstGroupList()));
         }
         if (reply.getSeries() > 0 || format() != OutputFormat.TABLE) {
             report.fact("series_restorable", Cell.of(reply.getSeries()));
@@ -143,9 +143,9 @@ public final class GroupRestoreVerb extends OnlineVerb {
         for (ListDeletionsReply.SeriesDeletion each : reply.getSeriesDeletionsList()) {
             series.row(
                     Cell.of(each.getId()),
-                    Texts.time(each.getTimeNanos()),
+                    CliMessages.time(each.getTimeNanos()),
                     Cell.of(each.getSeries()),
-                    Texts.group(each.getGroupList()),
+                    CliMessages.group(each.getGroupList()),
                     Cell.of(each.getMetrics(0)));
         }
         return report;

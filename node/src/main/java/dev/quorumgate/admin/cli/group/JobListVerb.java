@@ -5,9 +5,9 @@ import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.base.Terminal;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.common.text.Utf16;
@@ -110,16 +110,16 @@ public final class JobListVerb extends OnlineVerb {
                     Cell.of(job.getJob()),
                     state(job.getState()),
                     Cell.of(job.getGroups()),
-                    Texts.time(job.getPushNanos()),
+                    CliMessages.time(job.getPushNanos()),
                     interval(job),
-                    Texts.time(job.getDueNanos()),
+                    CliMessages.time(job.getDueNanos()),
                     failure(job, namesGroups),
                     runs(job, api),
                     overdueGroups(job, namesGroups),
                     Cell.of(job.getOverdueGroups()),
                     orNothing(job.getFailureCause()),
-                    job.getFailureLabelsCount() == 0 ? Cell.nothing() : Texts.group(job.getFailureLabelsList()),
-                    Texts.time(job.getNextNanos()),
+                    job.getFailureLabelsCount() == 0 ? Cell.nothing() : CliMessages.group(job.getFailureLabelsList()),
+                    CliMessages.time(job.getNextNanos()),
                     orNothing(job.getCron()),
                     orNothing(job.getTimezone()),
                     orNothing(job.getLastOutput()));
@@ -220,10 +220,10 @@ public final class JobListVerb extends OnlineVerb {
         return Cell.of(word)
                 .in(
                         switch (word) {
-                            case "failing" -> Mood.BAD;
-                            case "overdue" -> Mood.WARNING;
-                            case "ok" -> Mood.GOOD;
-                            default -> Mood.PLAIN;
+                            case "failing" -> CellStyle.BAD;
+                            case "overdue" -> CellStyle.WARNING;
+                            case "ok" -> CellStyle.GOOD;
+                            default -> CellStyle.PLAIN;
                         });
     }
 
@@ -269,7 +269,7 @@ public final class JobListVerb extends OnlineVerb {
             return new Cell(
                     null,
                     job.getSuggestedRule().isEmpty() && !job.getState().equals("new") ? "-" : "too few runs",
-                    Mood.PLAIN);
+                    CellStyle.PLAIN);
         }
         return Cell.of(
                 seconds,
@@ -317,13 +317,13 @@ public final class JobListVerb extends OnlineVerb {
                 .map(JobListVerb::withoutJob)
                 .collect(Collectors.joining(" ", ": ", job.getOverdueGroups() > GROUPS_NAMED_MAX ? " …" : ""));
         return Cell.of(
-                keys.stream().map(key -> Texts.group(key).data()).toList(),
+                keys.stream().map(key -> CliMessages.group(key).data()).toList(),
                 keys.isEmpty()
                         ? "-"
                         : job.getOverdueGroups() + " of " + job.getJudgedGroups() + (namesGroups ? named : ""));
     }
 
     private static String withoutJob(List<Label> jobFirst) {
-        return Utf16.cut(Texts.group(jobFirst.subList(1, jobFirst.size())).text(), REASON_LENGTH_MAX);
+        return Utf16.cut(CliMessages.group(jobFirst.subList(1, jobFirst.size())).text(), REASON_LENGTH_MAX);
     }
 }

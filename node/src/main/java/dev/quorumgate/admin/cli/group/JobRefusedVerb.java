@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.group;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.ListRefusedPushesReply;
@@ -38,7 +38,7 @@ public final class JobRefusedVerb extends OnlineVerb {
             // A caret below the offending line points at nothing once the lines are joined.
             String line = push.getReason().replaceAll("\n *\\^", "").replace("\n", "; ");
             pushes.row(
-                    Texts.time(push.getTimeNanos()),
+                    CliMessages.time(push.getTimeNanos()),
                     Cell.of(push.getLabelsOrDefault("job", "")),
                     Cell.of(push.getRequest()),
                     Cell.of(push.getSource()),

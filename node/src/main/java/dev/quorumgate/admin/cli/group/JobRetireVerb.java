@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.group;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
@@ -77,7 +77,7 @@ public final class JobRetireVerb extends OnlineVerb {
         }
         Report report = new Report().fact("matching", Cell.of(found.getGroups()));
         Report.Section groups = report.section("groups").column("group");
-        found.getMatchingList().forEach(group -> groups.row(Texts.group(group.getLabelsList())));
+        found.getMatchingList().forEach(group -> groups.row(CliMessages.group(group.getLabelsList())));
         showWithWarnings(report, found);
         if (found.getMatchingCount() < found.getGroups()) {
             say("showing " + found.getMatchingCount() + " of " + found.getGroups() + " groups");
@@ -119,7 +119,7 @@ public final class JobRetireVerb extends OnlineVerb {
                         .fact("deleted", Cell.of(reply.getGroups()))
                         .fact("deletion", id == 0 ? Cell.nothing() : Cell.of(id)),
                 reply);
-        Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
         if (id != 0) {
             say("'quorumgate group restore --deletion " + id + "' undoes it");
         } else if (reply.getNotRestorable() < reply.getGroups()) {

@@ -32,7 +32,7 @@ public final class PushVerb extends OnlineVerb {
     private String file = STANDARD_INPUT;
 
     @Mixin
-    private GroupLabels group = new GroupLabels();
+    private GroupingKeyOptions group = new GroupingKeyOptions();
 
     @Option(
             names = "--replace",

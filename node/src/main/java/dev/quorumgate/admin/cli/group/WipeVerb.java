@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.group;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.WipeReply;
@@ -38,7 +38,7 @@ public final class WipeVerb extends OnlineVerb {
                 .fact("dry_run", Cell.yesOrNo(isDryRun))
                 .fact("groups", Cell.of(reply.getGroups()))
                 .fact("series", Cell.of(reply.getSeries())));
-        Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
         return ExitCode.DONE;
     }
 }

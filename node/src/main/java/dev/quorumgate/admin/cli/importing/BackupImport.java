@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.admin.cli.backup.BackupChoice;
+import dev.quorumgate.admin.cli.backup.BackupResolver;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.cluster.recovery.BackupFile;
@@ -45,8 +45,8 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
             return checked(path, selected)
                     .orElseThrow(() -> new CliException(ExitCode.NOT_FOUND, "'" + path + "' has no matching group"));
         }
-        List<BackupChoice.Found> all = BackupChoice.in(path, warnings);
-        for (BackupChoice.Found each : all) {
+        List<BackupResolver.Found> all = BackupResolver.in(path, warnings);
+        for (BackupResolver.Found each : all) {
             Optional<BackupImport> found =
                     each.manifest().clusterId().equals(clusterId) ? checked(each.file(), selected) : Optional.empty();
             if (found.isPresent()) {
@@ -58,7 +58,7 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
                 all.stream().anyMatch(each -> each.manifest().clusterId().equals(clusterId))
                         ? "no backup in '" + path + "' has a matching group; check --job and --match"
                         : "'" + path + "' has no backup of this cluster (" + clusterId + ")"
-                                + BackupChoice.newestOfEachCluster(all));
+                                + BackupResolver.newestOfEachCluster(all));
     }
 
     private static Optional<BackupImport> checked(Path file, Predicate<GroupingKey> selected) throws IOException {
@@ -76,7 +76,7 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
 
     /** @param cluster is called by several threads */
     void run(Function<PushRequest, PushReply> cluster, Consumer<Imported> results) throws IOException {
-        try (Pipeline<Imported> calls = new Pipeline<>(results)) {
+        try (CallPipeline<Imported> calls = new CallPipeline<>(results)) {
             Set<String> storedJobs = new HashSet<>();
             BackupFile.readGroups(file, group -> {
                 if (selected.test(group.key())) {
@@ -95,15 +95,15 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
             throws InterruptedException {
         Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
         Optional<String> refusal = Optional.empty();
-        for (PushRequest part : GroupParts.of(
+        for (PushRequest part : GroupSplitter.of(
                 group,
-                new GroupParts.Context(
+                new GroupSplitter.Context(
                         outline.manifest().position().timeNanos(),
                         isGone,
                         Optional.ofNullable(
                                 outline.rest().settingsOfJobs().get(group.key().job()))))) {
-            PushReply reply = Transfer.reply(cluster, part);
-            if (reply.getStatus() != Transfer.STATUS_OK) {
+            PushReply reply = GroupUploader.reply(cluster, part);
+            if (reply.getStatus() != GroupUploader.STATUS_OK) {
                 refusal = Optional.of(reply.getText());
                 break;
             }

@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.importing.BackupImport.Imported;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.storage.backup.BackupManifest;
@@ -109,7 +109,7 @@ final class BackupImportReport {
                 .column("result");
         for (Imported each : listed) {
             section.row(
-                    Texts.group(Transfer.labels(each.key())),
+                    CliMessages.group(GroupUploader.labels(each.key())),
                     Cell.of(each.families()),
                     Cell.of(each.series()),
                     result(each));
@@ -127,7 +127,7 @@ final class BackupImportReport {
                         true,
                         "not imported, and they differ from the cluster's; totals need their aggregation rule,"
                                 + " and 'backup inspect FILE --rules' prints the backup's rules")
-                .in(Mood.WARNING);
+                .in(CellStyle.WARNING);
     }
 
     List<String> messages() {
@@ -163,7 +163,7 @@ final class BackupImportReport {
         if (group.refusal().isPresent()) {
             return Cell.of((hasChanged(group) ? "refused in part: " : "refused: ")
                             + group.refusal().get())
-                    .in(Mood.BAD);
+                    .in(CellStyle.BAD);
         }
         return Cell.of(
                 group.effects().isEmpty()
@@ -193,6 +193,6 @@ final class BackupImportReport {
 
     private Cell total(Result result) {
         long count = results.getOrDefault(result, 0L);
-        return Cell.of(count, Texts.groups(count));
+        return Cell.of(count, CliMessages.groups(count));
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Reads the file of a Pushgateway. A damaged file is refused before any group is sent. */
-record FileSource(Path file) implements Source {
+record FileSource(Path file) implements ImportSource {
     /** No node takes a larger push. */
     private static final int GROUP_BYTES_MAX = 256 << 20;
 

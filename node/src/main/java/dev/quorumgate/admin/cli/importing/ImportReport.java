@@ -1,10 +1,10 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.admin.cli.base.Texts;
-import dev.quorumgate.admin.cli.importing.Transfer.Pushed;
-import dev.quorumgate.admin.cli.importing.Transfer.Result;
+import dev.quorumgate.admin.cli.base.CliMessages;
+import dev.quorumgate.admin.cli.importing.GroupUploader.Pushed;
+import dev.quorumgate.admin.cli.importing.GroupUploader.Result;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.PushReply;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class ImportReport {
         return Math.max(0, groups.size() - count(Result.UNCHANGED) - listed.size());
     }
 
-    Report of(Source source, ImportWarnings losses) {
+    Report of(ImportSource source, ImportWarnings losses) {
         Report report = new Report()
                 .fact("source", Cell.of(source.name()))
                 .fact("source_version", Cell.of(source.version()))
@@ -63,7 +63,7 @@ final class ImportReport {
                 .column("result");
         for (Pushed each : listed) {
             section.row(
-                    Texts.group(Transfer.labels(each.key())),
+                    CliMessages.group(GroupUploader.labels(each.key())),
                     Cell.of(each.families()),
                     Cell.of(each.series()),
                     result(each));
@@ -117,7 +117,7 @@ final class ImportReport {
             case UNCHANGED -> Cell.of("unchanged");
             case PUSHED_SINCE -> Cell.of("pushed here since, not changed");
             case DELETED_SINCE -> Cell.of("deleted here since; --undo-deletions copies it");
-            case REFUSED -> Cell.of("refused: " + group.refusal()).in(Mood.BAD);
+            case REFUSED -> Cell.of("refused: " + group.refusal()).in(CellStyle.BAD);
         };
     }
 
@@ -127,7 +127,7 @@ final class ImportReport {
 
     private Cell total(Result result) {
         long count = count(result);
-        return Cell.of(count, Texts.groups(count));
+        return Cell.of(count, CliMessages.groups(count));
     }
 
     private Stream<Pushed> with(Result result) {

@@ -5,7 +5,7 @@ import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
@@ -122,13 +122,13 @@ public final class ImportVerb extends OnlineVerb {
         if (address.isEmpty() && Files.isRegularFile(Path.of(origin)) && Files.size(Path.of(origin)) == 0) {
             say("warning: '" + origin + "' is empty; if you expected a backup, it was not copied correctly");
         }
-        Source source =
+        ImportSource source =
                 address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
         if (addsToTotals) {
             requireFormat(status(endpoints), LogFormat.BOUNDED_WORK, "--add-to-totals");
         }
         ImportWarnings losses = new ImportWarnings();
-        try (Transfer transfer = new Transfer(
+        try (GroupUploader transfer = new GroupUploader(
                 push,
                 PushRequest.newBuilder()
                         .setUndoDeletion(undoesDeletions)
@@ -142,7 +142,7 @@ public final class ImportVerb extends OnlineVerb {
                 transfer.finish();
             } catch (CliException | StatusRuntimeException e) {
                 if (!transfer.pushed().isEmpty()) {
-                    say("stopped after " + Texts.groups(transfer.pushed().size()) + "; it is safe to retry");
+                    say("stopped after " + CliMessages.groups(transfer.pushed().size()) + "; it is safe to retry");
                 }
                 throw e;
             }
@@ -152,7 +152,7 @@ public final class ImportVerb extends OnlineVerb {
             if (report.unlisted() > 0) {
                 say(report.unlisted() + " more groups are not listed; -o json lists all");
             }
-            return report.count(Transfer.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
+            return report.count(GroupUploader.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
         }
     }
 
@@ -177,7 +177,7 @@ public final class ImportVerb extends OnlineVerb {
                 sayProgress(report.groups());
             });
         } catch (IOException | StatusRuntimeException e) {
-            say("stopped after " + Texts.groups(report.groups()) + "; it is safe to retry with '" + backup.file()
+            say("stopped after " + CliMessages.groups(report.groups()) + "; it is safe to retry with '" + backup.file()
                     + "'");
             throw e;
         }
@@ -241,7 +241,7 @@ public final class ImportVerb extends OnlineVerb {
     private void sayProgress(long groups) {
         if (System.nanoTime() - spokenNanos > BETWEEN_WORDS.toNanos()) {
             spokenNanos = System.nanoTime();
-            say(Texts.groups(groups) + " so far");
+            say(CliMessages.groups(groups) + " so far");
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Reads a running Pushgateway: first its scrape, then its query API, group by group. Used by one thread. */
-public final class UrlSource implements Source {
+public final class UrlSource implements ImportSource {
     private static final String PROTOBUF = "application/vnd.google.protobuf";
 
     /** Asks for unescaped names. A gateway that does not know the parameter never escapes names. */
@@ -26,14 +26,14 @@ public final class UrlSource implements Source {
     private static final int OK = 200;
 
     private final SourceAddress address;
-    private final SourceRequests requests;
+    private final PushgatewayClient requests;
     private final Duration timeout;
     private String version = "";
     private String telemetryPath = "/metrics";
 
     private UrlSource(SourceAddress address, Duration timeout) {
         this.address = address;
-        this.requests = new SourceRequests(address, timeout);
+        this.requests = new PushgatewayClient(address, timeout);
         this.timeout = timeout;
     }
 
@@ -75,10 +75,10 @@ public final class UrlSource implements Source {
         if (answer.statusCode() != OK || !type.startsWith(PROTOBUF)) {
             losses.add(
                     Loss.SCRAPE,
-                    telemetryPath + " returns " + answer.statusCode() + ", " + type + SourceRequests.excerpt(answer));
+                    telemetryPath + " returns " + answer.statusCode() + ", " + type + PushgatewayClient.excerpt(answer));
             return ScrapeIndex.empty();
         }
-        try (InputStream body = new BufferedInputStream(new UnstalledStream(answer.body(), timeout))) {
+        try (InputStream body = new BufferedInputStream(new ReadTimeoutInputStream(answer.body(), timeout))) {
             return ScrapeIndex.read(body);
         } catch (IOException e) {
             losses.add(Loss.SCRAPE, telemetryPath + ": " + e.getMessage());

@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.member;
 
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.config.MemberListParser;
 import dev.quorumgate.proto.admin.MemberAddress;
 import java.util.Optional;
@@ -13,7 +13,7 @@ final class MemberAddressConverter implements ITypeConverter<MemberAddress> {
 
     @Override
     public MemberAddress convert(String text) {
-        Optional<Members> members = MemberListParser.parse(text, problem -> {});
+        Optional<InitialMembers> members = MemberListParser.parse(text, problem -> {});
         if (members.isEmpty() || members.get().all().size() != 1) {
             throw new TypeConversionException("expected " + LABEL + ", got '" + text + "'");
         }

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.member;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -33,8 +33,8 @@ public final class MemberListVerb extends OnlineVerb {
             members.row(
                     Cell.of(member.getName()),
                     Cell.of(
-                            Texts.word(node.getRole()),
-                            Texts.word(node.getRole()).replace('_', '-')),
+                            CliMessages.word(node.getRole()),
+                            CliMessages.word(node.getRole()).replace('_', '-')),
                     Cell.of(member.getPeerId()),
                     Cell.of(member.getRaftAddress()),
                     Cell.of(member.getAdminAddress()),

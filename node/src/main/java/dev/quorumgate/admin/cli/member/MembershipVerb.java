@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.member;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.ForceOption;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.MemberProgress;
@@ -30,8 +30,8 @@ abstract class MembershipVerb extends OnlineVerb {
         return new Report()
                 .fact("member", Cell.of(name))
                 .fact("state", Cell.of(state(isNothingToDo)))
-                .fact("quorum_before", Texts.quorum(quorum.getBefore()))
-                .fact("quorum_after", Texts.quorum(quorum.getAfter()))
+                .fact("quorum_before", CliMessages.quorum(quorum.getBefore()))
+                .fact("quorum_after", CliMessages.quorum(quorum.getAfter()))
                 .fact("note", Cell.of(note));
     }
 

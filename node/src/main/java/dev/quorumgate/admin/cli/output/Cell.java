@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  *     null for nothing
  * @param text for people
  */
-public record Cell(@Nullable Object data, String text, Mood mood) {
+public record Cell(@Nullable Object data, String text, CellStyle mood) {
     private static final String NOTHING = "-";
 
     /** A value with the same form for both. */
     public static Cell of(Object data) {
         String text = data.toString();
-        return new Cell(data, text.isEmpty() ? NOTHING : text, Mood.PLAIN);
+        return new Cell(data, text.isEmpty() ? NOTHING : text, CellStyle.PLAIN);
     }
 
     /** A value with a separate text for people. */
     public static Cell of(Object data, String text) {
-        return new Cell(data, text, Mood.PLAIN);
+        return new Cell(data, text, CellStyle.PLAIN);
     }
 
     public static Cell yesOrNo(boolean value) {
@@ -34,7 +34,7 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
     }
 
     public static Cell nothing() {
-        return new Cell(null, NOTHING, Mood.PLAIN);
+        return new Cell(null, NOTHING, CellStyle.PLAIN);
     }
 
     /** A number; nothing if it is negative. */
@@ -67,7 +67,7 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
         return of(data, ago.isNegative() ? "in " + describe(ago.negated()) : describe(ago) + " ago");
     }
 
-    public Cell in(Mood other) {
+    public Cell in(CellStyle other) {
         return new Cell(data, text, other);
     }
 

@@ -32,7 +32,7 @@ public final class RulesEditVerb extends RulesChangeVerb {
     protected ExitCode run() throws Exception {
         GetRulesReply original = currentRules();
         Optional<Prompt> prompt = isSure ? Optional.empty() : Prompt.ifInteractive(err(), false);
-        try (Draft draft = new Draft(original.getText(), this::say)) {
+        try (RulesDraftFile draft = new RulesDraftFile(original.getText(), this::say)) {
             ExitCode code;
             do {
                 draft.edit();
@@ -54,7 +54,7 @@ public final class RulesEditVerb extends RulesChangeVerb {
     }
 
     /** Returns an exit code if another edit could solve the problem, and throws otherwise. */
-    private ExitCode submit(Draft draft, OptionalLong version, Optional<Prompt> prompt) throws Exception {
+    private ExitCode submit(RulesDraftFile draft, OptionalLong version, Optional<Prompt> prompt) throws Exception {
         String text = draft.text();
         ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);
         ApplyRulesReply preview;

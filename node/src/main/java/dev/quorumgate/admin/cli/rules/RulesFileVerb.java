@@ -2,7 +2,7 @@ package dev.quorumgate.admin.cli.rules;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.common.tls.SmallFile;
+import dev.quorumgate.common.tls.BoundedFileReader;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import java.io.IOException;
@@ -38,7 +38,7 @@ abstract class RulesFileVerb extends RulesChangeVerb {
         if (!readsStdin() && Files.notExists(Path.of(file))) {
             throw CliException.noSuchFile(file);
         }
-        return normalize(readsStdin() ? SmallFile.text("stdin", System.in) : SmallFile.text(Path.of(file)));
+        return normalize(readsStdin() ? BoundedFileReader.text("stdin", System.in) : BoundedFileReader.text(Path.of(file)));
     }
 
     final OptionalLong ifVersion() {

@@ -4,7 +4,7 @@ import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.Alarm;
 import dev.quorumgate.proto.admin.AlarmKind;
@@ -74,7 +74,7 @@ public final class AlarmClearVerb extends OnlineVerb {
         alarms.row(
                 Cell.of(alarm.getMember()),
                 Cell.of(alarm.getKind().name()),
-                Cell.yesOrNo(isCleared).in(isCleared ? Mood.GOOD : Mood.BAD),
+                Cell.yesOrNo(isCleared).in(isCleared ? CellStyle.GOOD : CellStyle.BAD),
                 Cell.of(alarm.getDetail()));
     }
 

@@ -3,9 +3,9 @@ package dev.quorumgate.admin.cli.status;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.Alarm;
 import dev.quorumgate.proto.admin.ListAlarmsReply;
@@ -27,8 +27,8 @@ public final class AlarmListVerb extends OnlineVerb {
         for (Alarm alarm : reply.getAlarmsList()) {
             alarms.row(
                     Cell.of(alarm.getMember()),
-                    Cell.of(alarm.getKind().name()).in(Mood.BAD),
-                    Texts.time(alarm.getSinceNanos()),
+                    Cell.of(alarm.getKind().name()).in(CellStyle.BAD),
+                    CliMessages.time(alarm.getSinceNanos()),
                     Cell.of(alarm.getDetail()));
         }
         show(report);

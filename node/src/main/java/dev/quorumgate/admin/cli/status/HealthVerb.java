@@ -6,7 +6,7 @@ import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.HealthReply;
 import dev.quorumgate.proto.admin.HealthRequest;
@@ -75,7 +75,7 @@ public final class HealthVerb extends OnlineVerb {
         Report report = new Report()
                 .fact(
                         "healthy",
-                        Cell.of(isHealthy, isHealthy ? "yes" : "degraded").in(isHealthy ? Mood.GOOD : Mood.WARNING))
+                        Cell.of(isHealthy, isHealthy ? "yes" : "degraded").in(isHealthy ? CellStyle.GOOD : CellStyle.WARNING))
                 .fact("index", Cell.of(reply.getIndex()))
                 .fact("commit_millis", "commit time", Cell.millis(reply.getCommitMillis()));
         Report.Section members = report.section("members")
@@ -86,7 +86,7 @@ public final class HealthVerb extends OnlineVerb {
         for (HealthReply.Member member : reply.getMembersList()) {
             members.row(
                     Cell.of(member.getName()),
-                    Cell.yesOrNo(member.getReached()).in(member.getReached() ? Mood.GOOD : Mood.BAD),
+                    Cell.yesOrNo(member.getReached()).in(member.getReached() ? CellStyle.GOOD : CellStyle.BAD),
                     Cell.millis(member.getMillis()),
                     Cell.of(member.getProblem()));
         }

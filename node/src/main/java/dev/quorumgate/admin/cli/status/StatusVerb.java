@@ -3,10 +3,10 @@ package dev.quorumgate.admin.cli.status;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.doctor.ClusterCheck;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.proto.admin.Alarm;
@@ -31,12 +31,12 @@ public final class StatusVerb extends OnlineVerb {
                 .fact(
                         "healthy",
                         Cell.of(isHealthy, isHealthy ? "yes" : "no: " + problems(reply))
-                                .in(isHealthy ? Mood.GOOD : Mood.BAD))
-                .fact("quorum", Texts.quorum(reply.getQuorum()))
+                                .in(isHealthy ? CellStyle.GOOD : CellStyle.BAD))
+                .fact("quorum", CliMessages.quorum(reply.getQuorum()))
                 .fact(
                         "leader",
                         reply.getLeader().isEmpty()
-                                ? Cell.of("", "none confirmed by a quorum").in(Mood.BAD)
+                                ? Cell.of("", "none confirmed by a quorum").in(CellStyle.BAD)
                                 : Cell.of(reply.getLeader()))
                 .fact("term", Cell.of(reply.getTerm()))
                 .fact("answered_by", Cell.of(reply.getAnsweredBy()));
@@ -44,7 +44,7 @@ public final class StatusVerb extends OnlineVerb {
             report.fact(
                     "pushes_refused_because",
                     "pushes are refused",
-                    Cell.of(reply.getPushesRefusedBecause()).in(Mood.BAD));
+                    Cell.of(reply.getPushesRefusedBecause()).in(CellStyle.BAD));
         }
         Report.Section members = report.section("members")
                 .column("name")
@@ -69,8 +69,8 @@ public final class StatusVerb extends OnlineVerb {
 
     private static String problems(StatusReply reply) {
         String refusal = reply.getPushesRefusedBecause();
-        boolean lacksMajority = !Texts.model(reply.getQuorum()).hasMajority();
-        return Texts.joined(
+        boolean lacksMajority = !CliMessages.model(reply.getQuorum()).hasMajority();
+        return CliMessages.joined(
                 "; ",
                 refusal,
                 reply.getQuorum().getVoters() == 0 ? "this node is not in a cluster yet" : "",
@@ -98,10 +98,10 @@ public final class StatusVerb extends OnlineVerb {
         members.row(
                 Cell.of(report.getMember().getName()),
                 Cell.of(
-                                Texts.word(report.getRole()),
-                                Texts.word(report.getRole()).replace('_', '-')
+                                CliMessages.word(report.getRole()),
+                                CliMessages.word(report.getRole()).replace('_', '-')
                                         + (report.getDrained() ? ", drained" : ""))
-                        .in(isSilent ? Mood.BAD : Mood.PLAIN),
+                        .in(isSilent ? CellStyle.BAD : CellStyle.PLAIN),
                 isTold ? Cell.of(report.getVersion()) : Cell.nothing(),
                 Cell.millis(row.getLastContactMillis()),
                 Cell.count(isTold ? report.getAppliedIndex() : -1),
@@ -111,7 +111,7 @@ public final class StatusVerb extends OnlineVerb {
                 Cell.count(isTold ? report.getSeries() : -1),
                 alarms.isEmpty()
                         ? Cell.of(alarms, "-")
-                        : Cell.of(alarms, String.join(",", alarms)).in(Mood.BAD),
+                        : Cell.of(alarms, String.join(",", alarms)).in(CellStyle.BAD),
                 Cell.of(isTold ? report.getUnreadyBecause() : row.getSilentBecause()));
     }
 }

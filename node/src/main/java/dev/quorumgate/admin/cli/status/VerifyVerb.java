@@ -4,7 +4,7 @@ import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.VerifyReply;
 import dev.quorumgate.proto.admin.VerifyRequest;
@@ -48,7 +48,7 @@ public final class VerifyVerb extends OnlineVerb {
     private static Report report(VerifyReply reply) {
         Report report = new Report()
                 .fact("index", Cell.of(reply.getIndex()))
-                .fact("equal", Cell.yesOrNo(reply.getEqual()).in(reply.getEqual() ? Mood.GOOD : Mood.BAD));
+                .fact("equal", Cell.yesOrNo(reply.getEqual()).in(reply.getEqual() ? CellStyle.GOOD : CellStyle.BAD));
         Report.Section members = report.section("members")
                 .column("name")
                 .column("state_hash")

@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.status;
 
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** {@code version}: the version of this program. {@code status} shows those of the nodes. */
 @Command(name = "version", description = "Show the version, the source revision and the Java version.")
-public final class VersionVerb extends Verb {
+public final class VersionVerb extends CliCommand {
     @Option(names = "--short", description = "Show only the version.")
     private boolean isShort;
 

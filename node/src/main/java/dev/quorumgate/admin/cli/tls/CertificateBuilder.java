@@ -79,10 +79,10 @@ final class CertificateBuilder {
     }
 
     static X509Certificate leaf(
-            Subject subject, PublicKey key, Instant end, X509Certificate authority, PrivateKey authorityKey)
+            CertificateSubject subject, PublicKey key, Instant end, X509Certificate authority, PrivateKey authorityKey)
             throws IOException, GeneralSecurityException {
         X509CertificateHolder issuer = new JcaX509CertificateHolder(authority);
-        KeyPurposeId[] usages = subject.role() == Role.NODE
+        KeyPurposeId[] usages = subject.role() == CertificateRole.NODE
                 ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
                 : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
         X509v3CertificateBuilder builder = begin(issuer.getSubject(), commonName(subject.name()), key, end)
@@ -104,7 +104,7 @@ final class CertificateBuilder {
     }
 
     private static GeneralName alternativeName(String name) {
-        if (Subject.isAddress(name)) {
+        if (CertificateSubject.isAddress(name)) {
             return new GeneralName(GeneralName.iPAddress, name);
         }
         return new GeneralName(name.contains("@") ? GeneralName.rfc822Name : GeneralName.dNSName, name);
@@ -113,7 +113,7 @@ final class CertificateBuilder {
     /** A long host name is cut. Clients compare it with the alternative names. */
     private static X500Name commonName(String name) {
         return new X500NameBuilder()
-                .addRDN(BCStyle.CN, name.substring(0, Math.min(name.length(), Subject.COMMON_NAME_MAX)))
+                .addRDN(BCStyle.CN, name.substring(0, Math.min(name.length(), CertificateSubject.COMMON_NAME_MAX)))
                 .build();
     }
 

@@ -2,7 +2,7 @@ package dev.quorumgate.admin.cli.tls;
 
 import com.google.common.net.InetAddresses;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.common.tls.AlternativeNames;
 import java.nio.file.Path;
@@ -22,18 +22,18 @@ final class CertificateTable {
             .column("expires")
             .column("names");
 
-    void add(Path folder, X509Certificate certificate, Result result) throws CertificateParsingException {
+    void add(Path folder, X509Certificate certificate, CertificateStatus result) throws CertificateParsingException {
         List<String> names = AlternativeNames.of(certificate).stream()
-                .map(name -> Subject.isAddress(name) ? InetAddresses.toAddrString(InetAddresses.forString(name)) : name)
+                .map(name -> CertificateSubject.isAddress(name) ? InetAddresses.toAddrString(InetAddresses.forString(name)) : name)
                 .toList();
-        Mood mood = switch (result) {
-            case EXPIRED -> Mood.BAD;
-            case EXPIRING -> Mood.WARNING;
-            default -> Mood.PLAIN;
+        CellStyle mood = switch (result) {
+            case EXPIRED -> CellStyle.BAD;
+            case EXPIRING -> CellStyle.WARNING;
+            default -> CellStyle.PLAIN;
         };
         rows.row(
                 Cell.of(folder.toString()),
-                Cell.of(Role.of(certificate).word()),
+                Cell.of(CertificateRole.of(certificate).word()),
                 Cell.of(result.name().toLowerCase(Locale.ROOT)).in(mood),
                 Cell.time(certificate.getNotAfter().toInstant(), Instant.now()),
                 Cell.of(names, String.join(",", names)));

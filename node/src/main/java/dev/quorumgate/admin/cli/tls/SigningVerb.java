@@ -16,20 +16,20 @@ abstract class SigningVerb extends TlsVerb {
         return endAfter(days);
     }
 
-    final void issue(List<Subject> subjects) throws IOException, GeneralSecurityException {
+    final void issue(List<CertificateSubject> subjects) throws IOException, GeneralSecurityException {
         Instant end = end();
-        Authority authority = Authority.open(folder());
+        CertificateAuthority authority = CertificateAuthority.open(folder());
         CertificateTable table = new CertificateTable();
-        for (Subject subject : subjects) {
+        for (CertificateSubject subject : subjects) {
             SubjectFolder target = SubjectFolder.in(folder(), subject.name());
-            Result result = target.issue(authority, subject, end);
+            CertificateStatus result = target.issue(authority, subject, end);
             table.add(target.path(), target.certificate(), result);
         }
         show(table.report());
         warnIfShortened(authority, end);
     }
 
-    final void warnIfShortened(Authority authority, Instant end) {
+    final void warnIfShortened(CertificateAuthority authority, Instant end) {
         if (authority.end().plus(Duration.ofDays(1)).isBefore(end)) {
             say("warning: the CA expires on " + authority.end()
                     + ", which also invalidates the certificates that it signed; extend it with: "

@@ -41,19 +41,19 @@ record SubjectFolder(String name, Path path) {
     }
 
     /** Creates what is missing. An existing certificate keeps its names, and stays if it is valid and has all the wanted ones. */
-    Result issue(Authority authority, Subject wanted, Instant end) throws IOException, GeneralSecurityException {
+    CertificateStatus issue(CertificateAuthority authority, CertificateSubject wanted, Instant end) throws IOException, GeneralSecurityException {
         if (!hasCertificate()) {
             return create(authority, wanted, end);
         }
         X509Certificate old = certificate();
-        Subject before = Subject.of(name, old);
+        CertificateSubject before = CertificateSubject.of(name, old);
         if (before.role() != wanted.role()) {
             throw new CliException(
                     ExitCode.REFUSED,
                     "'" + path + "' belongs to the " + before.role().word()
                             + " of that name; use another name, or delete the directory");
         }
-        Subject subject = before.with(wanted.alternativeNames());
+        CertificateSubject subject = before.with(wanted.alternativeNames());
         if (!Files.exists(files().key())) {
             return create(authority, subject, end);
         }
@@ -62,16 +62,16 @@ record SubjectFolder(String name, Path path) {
                 && authority.hasSigned(old)
                 && old.getNotAfter().toInstant().isAfter(Instant.now());
         write(authority, isCurrent ? old : authority.sign(subject, old.getPublicKey(), end));
-        return isCurrent ? Result.UNCHANGED : Result.RENEWED;
+        return isCurrent ? CertificateStatus.UNCHANGED : CertificateStatus.RENEWED;
     }
 
     /** Needs no private key, which may have been moved to its machine. */
-    void renew(Authority authority, Instant end) throws IOException, GeneralSecurityException {
+    void renew(CertificateAuthority authority, Instant end) throws IOException, GeneralSecurityException {
         X509Certificate old = certificate();
-        write(authority, authority.sign(Subject.of(name, old), old.getPublicKey(), end));
+        write(authority, authority.sign(CertificateSubject.of(name, old), old.getPublicKey(), end));
     }
 
-    private Result create(Authority authority, Subject subject, Instant end)
+    private CertificateStatus create(CertificateAuthority authority, CertificateSubject subject, Instant end)
             throws IOException, GeneralSecurityException {
         if (Files.exists(files().key())) {
             throw new CliException(
@@ -83,10 +83,10 @@ record SubjectFolder(String name, Path path) {
         // The key comes last, so that an interrupted command can be repeated.
         write(authority, authority.sign(subject, keys.getPublic(), end));
         PemOutput.createKey(files().key(), keys.getPrivate());
-        return Result.CREATED;
+        return CertificateStatus.CREATED;
     }
 
-    private void write(Authority authority, X509Certificate certificate) throws IOException, CertificateException {
+    private void write(CertificateAuthority authority, X509Certificate certificate) throws IOException, CertificateException {
         PemOutput.writeCertificates(files().authorities(), authority.trusted());
         PemOutput.writeCertificates(files().certificate(), List.of(certificate));
     }

@@ -12,24 +12,24 @@ import picocli.CommandLine.Option;
 @Command(name = "init", description = "Create a certificate authority (CA): ca.crt and ca.key. An existing CA is kept.")
 public final class TlsInitVerb extends TlsVerb {
     @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
-    private int days = Authority.DAYS;
+    private int days = CertificateAuthority.DAYS;
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
         Instant end = endAfter(days);
-        boolean exists = Authority.existsIn(folder());
-        Authority authority = exists ? existing() : Authority.create(folder(), end);
+        boolean exists = CertificateAuthority.existsIn(folder());
+        CertificateAuthority authority = exists ? existing() : CertificateAuthority.create(folder(), end);
         CertificateTable table = new CertificateTable();
-        table.add(folder(), authority.certificate(), exists ? Result.UNCHANGED : Result.CREATED);
+        table.add(folder(), authority.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
         show(table.report());
-        say("keep " + folder().resolve(Authority.KEY) + " secret, and back it up; the nodes do not need it");
+        say("keep " + folder().resolve(CertificateAuthority.KEY) + " secret, and back it up; the nodes do not need it");
         say("next, create the node certificates: " + command("node HOST..."));
         return ExitCode.DONE;
     }
 
-    private Authority existing() {
+    private CertificateAuthority existing() {
         try {
-            return Authority.open(folder());
+            return CertificateAuthority.open(folder());
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.REFUSED,

@@ -20,19 +20,19 @@ public final class TlsListVerb extends TlsVerb {
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        Authority.requireIn(folder());
+        CertificateAuthority.requireIn(folder());
         CertificateTable table = new CertificateTable();
         boolean isAuthorityDue = false;
         for (X509Certificate authority : PemFiles.certificates(folder().resolve(PemFiles.AUTHORITIES))) {
             table.add(folder(), authority, state(authority));
-            isAuthorityDue |= state(authority) != Result.VALID;
+            isAuthorityDue |= state(authority) != CertificateStatus.VALID;
         }
         boolean isDue = isAuthorityDue;
         SubjectFolder itself = SubjectFolder.in(folder(), "");
         for (SubjectFolder each : itself.hasCertificate() ? List.of(itself) : SubjectFolder.allIn(folder())) {
             X509Certificate certificate = each.certificate();
             table.add(each.path(), certificate, state(certificate));
-            isDue |= state(certificate) != Result.VALID;
+            isDue |= state(certificate) != CertificateStatus.VALID;
         }
         show(table.report());
         if (isDue) {
@@ -45,12 +45,12 @@ public final class TlsListVerb extends TlsVerb {
         return ExitCode.DONE;
     }
 
-    private static Result state(X509Certificate certificate) {
+    private static CertificateStatus state(X509Certificate certificate) {
         Duration left =
                 Duration.between(Instant.now(), certificate.getNotAfter().toInstant());
         if (left.isNegative()) {
-            return Result.EXPIRED;
+            return CertificateStatus.EXPIRED;
         }
-        return left.compareTo(SOON) < 0 ? Result.EXPIRING : Result.VALID;
+        return left.compareTo(SOON) < 0 ? CertificateStatus.EXPIRING : CertificateStatus.VALID;
     }
 }

@@ -32,7 +32,7 @@ public final class TlsNodeVerb extends SigningVerb {
     protected ExitCode run() throws IOException, GeneralSecurityException {
         issue(hosts.stream()
                 .distinct()
-                .map(host -> Subject.node(host, furtherNames))
+                .map(host -> CertificateSubject.node(host, furtherNames))
                 .toList());
         say("next, copy each directory to its machine, make the node's user its owner,"
                 + " and start the node with --cluster.tls-dir=DIR");

@@ -20,7 +20,7 @@ public final class TlsOperatorVerb extends SigningVerb {
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        issue(names.stream().distinct().map(Subject::operator).toList());
+        issue(names.stream().distinct().map(CertificateSubject::operator).toList());
         say("next, pass the directory to each command with --tls-dir, or: export QUORUMGATE_TLS_DIR="
                 + ShellQuoting.quote(
                         folder().resolve(names.get(0)).toAbsolutePath().toString()));

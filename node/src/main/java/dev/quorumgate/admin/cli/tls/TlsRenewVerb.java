@@ -25,20 +25,20 @@ public final class TlsRenewVerb extends SigningVerb {
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
         Instant end = end();
-        Authority authority = Authority.open(folder());
+        CertificateAuthority authority = CertificateAuthority.open(folder());
         List<SubjectFolder> selected = selected();
         for (SubjectFolder each : selected) {
             requireKnownIssuer(authority, each);
         }
         CertificateTable table = new CertificateTable();
         if (extendsAuthority) {
-            Instant usual = endAfter(Authority.DAYS);
+            Instant usual = endAfter(CertificateAuthority.DAYS);
             authority = authority.extendTo(end.isAfter(usual) ? end : usual);
-            table.add(folder(), authority.certificate(), Result.RENEWED);
+            table.add(folder(), authority.certificate(), CertificateStatus.RENEWED);
         }
         for (SubjectFolder each : selected) {
             each.renew(authority, end);
-            table.add(each.path(), each.certificate(), Result.RENEWED);
+            table.add(each.path(), each.certificate(), CertificateStatus.RENEWED);
         }
         show(table.report());
         warnIfShortened(authority, end);
@@ -71,7 +71,7 @@ public final class TlsRenewVerb extends SigningVerb {
     }
 
     /** A renewal must not give access to a certificate that never had it. */
-    private static void requireKnownIssuer(Authority authority, SubjectFolder subject) throws IOException {
+    private static void requireKnownIssuer(CertificateAuthority authority, SubjectFolder subject) throws IOException {
         if (!authority.hasSigned(subject.certificate())) {
             throw new CliException(
                     ExitCode.REFUSED,

@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.tls;
 
-import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.common.text.ShellQuoting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,7 +8,7 @@ import java.time.Instant;
 import picocli.CommandLine.Option;
 
 /** The base of the {@code tls} commands, which work on the folder of an authority. */
-abstract class TlsVerb extends Verb {
+abstract class TlsVerb extends CliCommand {
     static final String DAYS_HELP = "Validity period in days. Default: ${DEFAULT-VALUE}.";
 
     private static final Path DEFAULT_FOLDER = Path.of("tls");

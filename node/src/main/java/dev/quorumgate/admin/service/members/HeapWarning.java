@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.service.members;
 
-import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.text.ByteCount;
 import java.util.function.LongSupplier;
@@ -16,16 +16,16 @@ import java.util.function.LongSupplier;
 record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
     /** Returns the warning; empty if there is no reason for one, or if the node does not report its heap. */
     String about(Member node) {
-        return admin.reportOf(node, 0, Round.TIME)
+        return admin.reportOf(node, 0, MemberPoll.TIME)
                 .thenApply(report ->
                         report.heap().map(heap -> text(node, heap.plan())).orElse(""))
                 .exceptionally(failure -> "")
                 .join();
     }
 
-    private String text(Member node, HeapPlan plan) {
+    private String text(Member node, HeapBudgets plan) {
         long before = trashBytes.getAsLong();
-        long after = plan.bytesOf(HeapPlan.Part.TRASH);
+        long after = plan.bytesOf(HeapBudgets.Part.TRASH);
         // Machines of the same size have slightly different heaps.
         if (after >= before - before / 100) {
             return "";

@@ -1,15 +1,15 @@
 package dev.quorumgate.admin.service.members;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Errors;
-import dev.quorumgate.admin.service.base.Quorums;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.QuorumMessages;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.RefusedException;
-import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.proto.admin.AddMemberRequest;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -27,29 +27,29 @@ import java.util.function.LongSupplier;
 public final class MembershipCalls {
     private final ClusterAdmin admin;
 
-    private final NewNodes newNodes;
-    private final ChangeRun changes;
+    private final JoiningNodeFinder newNodes;
+    private final MembershipChangeRunner changes;
     private final ReplaceCall replacing;
 
     /** @param flags the flags of this node that a new node needs as well */
     public MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags, LongSupplier trashBytes) {
         this.admin = admin;
-        this.newNodes = new NewNodes(
-                membership, new StartCommand(admin.self(), flags), new HeapWarning(admin, trashBytes)::about);
-        this.changes = new ChangeRun(membership);
+        this.newNodes = new JoiningNodeFinder(
+                membership, new JoinCommandLine(admin.self(), flags), new HeapWarning(admin, trashBytes)::about);
+        this.changes = new MembershipChangeRunner(membership);
         this.replacing = new ReplaceCall(admin, membership, newNodes);
     }
 
     public void add(AddMemberRequest request, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
             throws Exception {
         MemberAddress wanted = request.getMember();
-        NewNodes.check(wanted);
-        Configuration before = admin.configuration();
+        JoiningNodeFinder.check(wanted);
+        ClusterConfiguration before = admin.configuration();
         if (isMember(before, wanted, deadline, out)) {
             return;
         }
-        ChangeGuard guard = ChangeGuard.of(admin, request.getForceClusterId(), deadline);
-        Member placeholder = NewNodes.placeholder(wanted);
+        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
+        Member placeholder = JoiningNodeFinder.placeholder(wanted);
         guard.requireReachable(placeholder);
         guard.requireNonVotersToAnswer(placeholder);
         QuorumChange quorum =
@@ -58,7 +58,7 @@ public final class MembershipCalls {
         if (request.getDryRun()) {
             return;
         }
-        WaitingNode waiting = newNodes.await(wanted, request.getWaitMillis(), deadline, before.all());
+        JoiningNode waiting = newNodes.await(wanted, request.getWaitMillis(), deadline, before.all());
         if (waiting.previousId().isPresent()) {
             throw new RefusedException(
                     wanted.getName() + " was a member at another address, and is waiting to rejoin with its data",
@@ -67,38 +67,38 @@ public final class MembershipCalls {
                     false);
         }
         out.send(newNodes.awaited(wanted, before.all(), quorum, false));
-        Configuration from = admin.configuration();
+        ClusterConfiguration from = admin.configuration();
         if (isMember(from, wanted, deadline, out)) {
             return; // another operator has added it in the meantime
         }
-        Configuration to = from.adding(waiting.node());
+        ClusterConfiguration to = from.adding(waiting.node());
         long index = changes.run(from, to, "adding " + waiting.node(), waiting.node(), deadline, out);
         String note = newNodes.noteOnTheFirst(admin.clusterId(), to);
-        out.send(Progress.done(
+        out.send(ProgressMessages.done(
                 waiting.node(), index, quorum, note.isEmpty() ? quorum.note().orElse("") : note));
     }
 
     public MembershipReply promote(PromoteMemberRequest request, CallDeadline deadline) throws Exception {
-        Configuration from = admin.configuration();
+        ClusterConfiguration from = admin.configuration();
         Member member = member(from, request.getName());
         if (from.isVoter(member.id())) {
             return reply(from.index()).setNothingToDo(true).build();
         }
-        ChangeGuard guard = ChangeGuard.of(admin, request.getForceClusterId(), deadline);
+        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
         guard.requireCaughtUp(member);
-        Configuration to = from.promoting(member);
+        ClusterConfiguration to = from.promoting(member);
         QuorumChange quorum = guard.judge("promoting " + member.name(), from, to, Optional.empty());
         return change(from, to, "promoting " + member.name(), quorum, request.getDryRun(), deadline);
     }
 
     public MembershipReply remove(RemoveMemberRequest request, CallDeadline deadline) throws Exception {
-        Configuration from = admin.configuration();
+        ClusterConfiguration from = admin.configuration();
         Member member = member(from, request.getName());
-        ChangeGuard guard = ChangeGuard.of(admin, request.getForceClusterId(), deadline);
-        Configuration to = from.without(member);
+        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
+        ClusterConfiguration to = from.without(member);
         QuorumChange quorum = guard.judge("removing " + member.name(), from, to, Optional.empty());
         if (!request.getDryRun()) {
-            LeavingLeader.transferLeadership(admin, member, guard, deadline);
+            LeaderRemoval.transferLeadership(admin, member, guard, deadline);
         }
         return change(from, to, "removing " + member.name(), quorum, request.getDryRun(), deadline);
     }
@@ -109,8 +109,8 @@ public final class MembershipCalls {
     }
 
     private MembershipReply change(
-            Configuration from,
-            Configuration to,
+            ClusterConfiguration from,
+            ClusterConfiguration to,
             String why,
             QuorumChange quorum,
             boolean isDryRun,
@@ -118,7 +118,7 @@ public final class MembershipCalls {
             throws Exception {
         long index = isDryRun ? from.index() : deadline.await(changes.start(from, to, why, progress -> {}));
         return reply(index)
-                .setQuorum(Quorums.message(quorum))
+                .setQuorum(QuorumMessages.message(quorum))
                 .setNote(quorum.note().orElse(""))
                 .build();
     }
@@ -129,7 +129,7 @@ public final class MembershipCalls {
      * @throws io.grpc.StatusRuntimeException if a member of this name has another address, or a new node waits to replace it
      */
     private boolean isMember(
-            Configuration members,
+            ClusterConfiguration members,
             MemberAddress wanted,
             CallDeadline deadline,
             FlowControlledStream<MemberProgress> out)
@@ -138,20 +138,20 @@ public final class MembershipCalls {
         if (known.isEmpty()) {
             return false;
         }
-        if (!NewNodes.isAt(known.get(), wanted) || newNodes.find(wanted).isPresent()) {
+        if (!JoiningNodeFinder.isAt(known.get(), wanted) || newNodes.find(wanted).isPresent()) {
             throw Status.ALREADY_EXISTS
                     .withDescription(wanted.getName() + " is a member at "
                             + known.get() + "; to replace it: quorumgate member replace "
                             + wanted.getName() + " "
-                            + NewNodes.placeholder(wanted))
+                            + JoiningNodeFinder.placeholder(wanted))
                     .asRuntimeException();
         }
-        out.send(Progress.nothingToDo(known.get(), members, ChangeGuard.of(admin, "", deadline)));
+        out.send(ProgressMessages.nothingToDo(known.get(), members, MembershipSafetyCheck.of(admin, "", deadline)));
         return true;
     }
 
-    private static Member member(Configuration members, String name) {
-        return members.named(name).orElseThrow(() -> Errors.noMember(members, name));
+    private static Member member(ClusterConfiguration members, String name) {
+        return members.named(name).orElseThrow(() -> GrpcErrors.noMember(members, name));
     }
 
     private static MembershipReply.Builder reply(long index) {

@@ -1,16 +1,16 @@
 package dev.quorumgate.admin.service.members;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.Errors;
-import dev.quorumgate.cluster.model.ChangeUnderWayException;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.cluster.model.ChangeInProgressException;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.RefusedException;
-import dev.quorumgate.cluster.model.SilentMemberException;
-import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Replaces a member by another node, one voter at a time; see {@link Replacement}. If the leader died or changed during an earlier call, the same
+ * Replaces a member by another node, one voter at a time; see {@link MemberReplacement}. If the leader died or changed during an earlier call, the same
  * call completes the replacement. Runs on the leader.
  */
 final class ReplaceCall {
@@ -36,41 +36,41 @@ final class ReplaceCall {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
 
     private final ClusterAdmin admin;
-    private final NewNodes newNodes;
-    private final ChangeRun changes;
+    private final JoiningNodeFinder newNodes;
+    private final MembershipChangeRunner changes;
 
-    ReplaceCall(ClusterAdmin admin, Membership membership, NewNodes newNodes) {
+    ReplaceCall(ClusterAdmin admin, Membership membership, JoiningNodeFinder newNodes) {
         this.admin = admin;
         this.newNodes = newNodes;
-        this.changes = new ChangeRun(membership);
+        this.changes = new MembershipChangeRunner(membership);
     }
 
     void replace(ReplaceMemberRequest request, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
             throws Exception {
         MemberAddress wanted = request.getComing();
-        NewNodes.check(wanted);
+        JoiningNodeFinder.check(wanted);
         boolean hasSameName = wanted.getName().equals(request.getLeaving());
-        Configuration before = admin.configuration();
-        ChangeGuard guard = ChangeGuard.of(admin, request.getForceClusterId(), deadline);
+        ClusterConfiguration before = admin.configuration();
+        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
         Optional<Member> oldMember = before.named(request.getLeaving());
         Optional<Member> there = before.named(wanted.getName())
                 .filter(member ->
-                        NewNodes.isAt(member, wanted) && newNodes.find(wanted).isEmpty());
+                        JoiningNodeFinder.isAt(member, wanted) && newNodes.find(wanted).isEmpty());
         if (!hasSameName && oldMember.isPresent() && there.isPresent()) {
             requireHalfDone(oldMember.get(), there.get(), before);
         }
         boolean isInPlace = there.filter(member -> guard.isHealthy(member.id())).isPresent();
         if (isInPlace && (hasSameName || (oldMember.isEmpty() && !lacksItsVote(there.get(), before, guard)))) {
-            out.send(Progress.nothingToDo(there.get(), before, guard));
+            out.send(ProgressMessages.nothingToDo(there.get(), before, guard));
             return;
         }
         if (oldMember.isEmpty() && !isInPlace && !(hasSameName && (mayBeHalfDone(before) || hasMoved(wanted)))) {
-            throw Errors.noMember(before, request.getLeaving());
+            throw GrpcErrors.noMember(before, request.getLeaving());
         }
         Optional<Member> added = hasSameName ? Optional.empty() : there;
         requireOtherName(hasSameName, added, before, wanted);
-        Member expected = added.orElse(NewNodes.placeholder(wanted));
-        Replacement plan = new Replacement(
+        Member expected = added.orElse(JoiningNodeFinder.placeholder(wanted));
+        MemberReplacement plan = new MemberReplacement(
                 oldMember,
                 expected,
                 oldMember.map(old -> before.isVoter(old.id())).orElse(true));
@@ -86,33 +86,33 @@ final class ReplaceCall {
         if (added.isEmpty()) {
             out.send(newNodes.awaited(wanted, before.all(), quorum, false));
         }
-        Replacement sure = new Replacement(oldMember, newMember, plan.votes());
+        MemberReplacement sure = new MemberReplacement(oldMember, newMember, plan.votes());
         if (sure.removesOldFirst()) {
             requireConnection(newMember, deadline);
         }
         // The remaining steps continue if the caller disconnects. A new leader makes them when the call is repeated.
         long index = Context.current().fork().call(() -> take(sure, request.getForceClusterId(), deadline, out));
-        out.send(Progress.done(newMember, index, quorum, quorum.note().orElse("")));
+        out.send(ProgressMessages.done(newMember, index, quorum, quorum.note().orElse("")));
     }
 
     /**
      * Whether a replacement may be incomplete. Clusters have an odd number of voters. With an even number, a voter was removed and not yet replaced,
      * or there is one too many.
      */
-    private static boolean mayBeHalfDone(Configuration members) {
+    private static boolean mayBeHalfDone(ClusterConfiguration members) {
         return members.voters().size() % 2 == 0;
     }
 
     /** Whether the node has the data of a removed member and waits to take its place at another address. */
     private boolean hasMoved(MemberAddress wanted) {
         return newNodes.find(wanted)
-                .flatMap(WaitingNode::previousId)
+                .flatMap(JoiningNode::previousId)
                 .filter(old -> old.name().equals(wanted.getName()))
                 .isPresent();
     }
 
     /** Checks that an earlier call has begun to replace one of these two members by the other. Otherwise the cluster would only lose a member. */
-    private static void requireHalfDone(Member oldMember, Member newMember, Configuration members)
+    private static void requireHalfDone(Member oldMember, Member newMember, ClusterConfiguration members)
             throws RefusedException {
         boolean isHalfDone =
                 members.isVoter(oldMember.id()) && (!members.isVoter(newMember.id()) || mayBeHalfDone(members));
@@ -130,7 +130,7 @@ final class ReplaceCall {
         for (String address : List.of(newMember.raftAddress(), newMember.adminAddress())) {
             Optional<String> problem = deadline.await(PortCheck.problem(address, deadline.upTo(CONNECT_MAX)));
             if (problem.isPresent()) {
-                throw new SilentMemberException(
+                throw new MemberUnreachableException(
                         newMember.name(),
                         address,
                         "the leader cannot reach " + newMember.name() + " at " + address + ": " + problem.get()
@@ -144,7 +144,7 @@ final class ReplaceCall {
      * cannot be known for sure. But then the cluster has one voter less than before, and this member would restore its
      * tolerance.
      */
-    private static boolean lacksItsVote(Member member, Configuration now, ChangeGuard guard) {
+    private static boolean lacksItsVote(Member member, ClusterConfiguration now, MembershipSafetyCheck guard) {
         if (now.isVoter(member.id())) {
             return false;
         }
@@ -153,7 +153,7 @@ final class ReplaceCall {
     }
 
     private static void requireOtherName(
-            boolean hasSameName, Optional<Member> added, Configuration before, MemberAddress wanted) {
+            boolean hasSameName, Optional<Member> added, ClusterConfiguration before, MemberAddress wanted) {
         if (!hasSameName && added.isEmpty() && before.named(wanted.getName()).isPresent()) {
             throw Status.ALREADY_EXISTS
                     .withDescription(wanted.getName() + " is already a member; choose another name")
@@ -161,7 +161,7 @@ final class ReplaceCall {
         }
     }
 
-    private static QuorumChange judge(Replacement plan, Configuration before, ChangeGuard guard, String oldMember)
+    private static QuorumChange judge(MemberReplacement plan, ClusterConfiguration before, MembershipSafetyCheck guard, String oldMember)
             throws RefusedException {
         Member newMember = plan.newMember();
         boolean isIn = before.has(newMember.id());
@@ -190,14 +190,14 @@ final class ReplaceCall {
 
     /** Waits for the new node. */
     private Member awaitNode(
-            Replacement plan, MemberAddress wanted, Configuration before, long waitMillis, CallDeadline deadline)
+            MemberReplacement plan, MemberAddress wanted, ClusterConfiguration before, long waitMillis, CallDeadline deadline)
             throws Exception {
-        WaitingNode waiting = newNodes.await(wanted, waitMillis, deadline, before.all());
-        Configuration now = admin.configuration();
+        JoiningNode waiting = newNodes.await(wanted, waitMillis, deadline, before.all());
+        ClusterConfiguration now = admin.configuration();
         if (plan.oldMember().isPresent()
                 && !now.has(plan.oldMember().get().id())
                 && !now.has(waiting.node().id())) {
-            throw new ChangeUnderWayException(
+            throw new ChangeInProgressException(
                     "the membership has changed in the meantime; check 'quorumgate member list'");
         }
         requireOwnPlace(waiting, plan);
@@ -205,7 +205,7 @@ final class ReplaceCall {
     }
 
     /** Checks that a node with the data of a member only replaces that member. */
-    private static void requireOwnPlace(WaitingNode waiting, Replacement plan) throws RefusedException {
+    private static void requireOwnPlace(JoiningNode waiting, MemberReplacement plan) throws RefusedException {
         if (waiting.previousId().isEmpty() || plan.oldMember().isEmpty()) {
             return;
         }
@@ -229,28 +229,28 @@ final class ReplaceCall {
 
     /** Makes the remaining changes. Returns the log index of the last configuration. */
     private long take(
-            Replacement plan, String forceClusterId, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
+            MemberReplacement plan, String forceClusterId, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
             throws Exception {
         while (true) {
-            Configuration now = admin.configuration();
+            ClusterConfiguration now = admin.configuration();
             if (plan.next(now, id -> true).isEmpty()) {
                 return now.index();
             }
-            ChangeGuard guard = settled(plan.newMember(), now, forceClusterId, deadline);
-            Configuration next = plan.next(now, guard::isHealthy).orElse(now);
+            MembershipSafetyCheck guard = settled(plan.newMember(), now, forceClusterId, deadline);
+            ClusterConfiguration next = plan.next(now, guard::isHealthy).orElse(now);
             guard.requireMajority(now, next, plan.newMember());
             Optional<Member> oldMember = plan.oldMember().filter(old -> now.has(old.id()));
             if (oldMember.isPresent()
                     && (!next.has(oldMember.get().id())
                             || guard.nextLeader(oldMember.get()).isPresent())) {
-                LeavingLeader.transferLeadership(admin, oldMember.get(), guard, deadline);
+                LeaderRemoval.transferLeadership(admin, oldMember.get(), guard, deadline);
             }
             changes.run(now, next, why(plan, now, next), plan.newMember(), deadline, out);
         }
     }
 
     /** Describes a step and the replacement it belongs to, for the log. */
-    private static String why(Replacement plan, Configuration now, Configuration next) {
+    private static String why(MemberReplacement plan, ClusterConfiguration now, ClusterConfiguration next) {
         String newMember = plan.newMember().name();
         String step = next.all().size() < now.all().size()
                 ? "removing the old member"
@@ -260,11 +260,11 @@ final class ReplaceCall {
     }
 
     /** Waits until a member that was just added or promoted reports that. Only then the next voter is changed. */
-    private ChangeGuard settled(Member newMember, Configuration now, String forceClusterId, CallDeadline deadline)
+    private MembershipSafetyCheck settled(Member newMember, ClusterConfiguration now, String forceClusterId, CallDeadline deadline)
             throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLING_SECONDS);
         while (true) {
-            ChangeGuard guard = ChangeGuard.of(admin, forceClusterId, deadline);
+            MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, forceClusterId, deadline);
             try {
                 guard.requireSettled(newMember, now);
                 return guard;

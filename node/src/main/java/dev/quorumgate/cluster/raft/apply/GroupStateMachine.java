@@ -3,21 +3,21 @@ package dev.quorumgate.cluster.raft.apply;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
-import dev.quorumgate.cluster.raft.logfile.AppliedMark;
+import dev.quorumgate.cluster.raft.logfile.AppliedIndexFile;
 import dev.quorumgate.cluster.raft.ratis.RatisEntries;
 import dev.quorumgate.cluster.raft.snapshot.AppliedState;
 import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotPins;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotWriter;
-import dev.quorumgate.cluster.raft.workaround.DroppedEntries;
+import dev.quorumgate.cluster.raft.workaround.FlushIndexCorrector;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -68,16 +68,16 @@ public final class GroupStateMachine extends BaseStateMachine {
     private final Clock clock;
     private final NodeFaults faults;
     private final WriteAdmission admission;
-    private final Consumer<Groups> afterUnloading;
-    private final CommonFormat commonFormat;
+    private final Consumer<StateView> afterUnloading;
+    private final ClusterLogFormat commonFormat;
     private final Checkpoints checkpoints = new Checkpoints();
-    private final DroppedEntries dropped = new DroppedEntries();
+    private final FlushIndexCorrector dropped = new FlushIndexCorrector();
     private final SnapshotPins pins;
-    private final AppliedMark appliedMark;
+    private final AppliedIndexFile appliedMark;
     private final AppliedIndex applied = new AppliedIndex();
 
-    private final RecentResults results;
-    private final MarkedView marked = new MarkedView();
+    private final BatchResultCache results;
+    private final BarrierView marked = new BarrierView();
 
     private final SnapshotWriter snapshotWriter;
 
@@ -89,7 +89,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     private volatile Optional<VoteFile> vote = Optional.empty();
 
     private final AtomicLong elections = new AtomicLong();
-    private final LongestApply longestApply = new LongestApply(System::nanoTime);
+    private final MaxApplyLatency longestApply = new MaxApplyLatency(System::nanoTime);
 
     /**
      * @param afterUnloading frees what readers hold of the old view, before a snapshot from the leader is loaded; it gets the
@@ -101,18 +101,18 @@ public final class GroupStateMachine extends BaseStateMachine {
             Clock clock,
             NodeFaults faults,
             WriteAdmission admission,
-            Consumer<Groups> afterUnloading) {
+            Consumer<StateView> afterUnloading) {
         this.admission = admission;
         this.afterUnloading = afterUnloading;
-        this.commonFormat = new CommonFormat(admission);
+        this.commonFormat = new ClusterLogFormat(admission);
 
         this.settings = settings;
         this.clock = clock;
         this.faults = faults;
-        this.results = new RecentResults(settings.retriedFor());
+        this.results = new BatchResultCache(settings.retriedFor());
         this.snapshotWriter = new SnapshotWriter(clusterId, settings, checkpoints, () -> state, this::isLoading);
         this.pins = new SnapshotPins(DataLayout.pins(settings.storage()), checkpoints);
-        this.appliedMark = new AppliedMark(DataLayout.group(settings.storage(), clusterId.toString()));
+        this.appliedMark = new AppliedIndexFile(DataLayout.group(settings.storage(), clusterId.toString()));
     }
 
     /** On the leader, before an entry is appended: adds the common time of the cluster, and the format whose rules apply. */
@@ -147,7 +147,7 @@ public final class GroupStateMachine extends BaseStateMachine {
             Batch batch = RatisEntries.decode(entry);
             commonFormat.applied(batch.format());
             tableQuota = batch.quota();
-            Transition step = CommandExecutor.apply(view(), batch);
+            StateTransition step = CommandExecutor.apply(view(), batch);
             // First, so that requests that wait for the index find it.
             state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + unpackedBytes(data));
             if (batch.commands().isEmpty()) {
@@ -185,7 +185,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     }
 
     /** The latest view. Any thread may read it. */
-    public Groups view() {
+    public StateView view() {
         return state.view();
     }
 
@@ -195,7 +195,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     }
 
     /** The view at the last mark. */
-    public MarkedView marked() {
+    public BarrierView marked() {
         return marked;
     }
 
@@ -260,7 +260,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     /** Opens a new copy of the newest snapshot. Ratis then replays the log from there. */
     private void load() throws IOException {
         state = snapshotWriter.load();
-        Groups view = state.view();
+        StateView view = state.view();
         commonFormat.loaded(view);
         setLastAppliedTermIndex(state.termIndex());
         applied.advance(state.index());
@@ -271,12 +271,12 @@ public final class GroupStateMachine extends BaseStateMachine {
                 .log("loaded the store");
     }
 
-    public CommonFormat commonFormat() {
+    public ClusterLogFormat commonFormat() {
         return commonFormat;
     }
 
     /** The results of the batches that this node has applied. */
-    public RecentResults results() {
+    public BatchResultCache results() {
         return results;
     }
 
@@ -292,7 +292,7 @@ public final class GroupStateMachine extends BaseStateMachine {
         return elections.get();
     }
 
-    /** See {@link LongestApply}. */
+    /** See {@link MaxApplyLatency}. */
     public Duration longestApply() {
         return longestApply.get();
     }

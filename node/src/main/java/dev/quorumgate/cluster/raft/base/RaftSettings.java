@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.base;
 
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.common.tls.MutualTls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import java.util.Optional;
  */
 public record RaftSettings(
         Member self,
-        Optional<Members> founders,
+        Optional<InitialMembers> founders,
         JoinState joinState,
         boolean beganEmpty,
         String listenHost,

@@ -29,7 +29,7 @@ public final class LogCheck {
      * @throws IOException if the log is damaged; the message says where, and what to do
      */
     public static int run(Path storage, String clusterId, NodeId self) throws IOException {
-        OfflineRaft raft = OfflineRaft.in(storage, clusterId);
+        OfflineRaftStorage raft = OfflineRaftStorage.in(storage, clusterId);
         OfflineLog.End end = checkedEnd(raft, storage, self);
         if (end.torn().isPresent()) {
             cutOff(end.torn().get());
@@ -46,29 +46,29 @@ public final class LogCheck {
         }
         if (snapshotIndex(raft) > end.last().index()) {
             // Ratis then deletes the whole log. An operator may have copied the snapshot from another member.
-            new AppliedMark(DataLayout.group(storage, clusterId)).allowEmptyLog();
+            new AppliedIndexFile(DataLayout.group(storage, clusterId)).allowEmptyLog();
         }
         return end.largestBytes();
     }
 
     /** Fails like {@link #run}, and changes nothing. */
     public static void dryRun(Path storage, String clusterId, NodeId self) throws IOException {
-        checkedEnd(OfflineRaft.in(storage, clusterId), storage, self);
+        checkedEnd(OfflineRaftStorage.in(storage, clusterId), storage, self);
     }
 
-    private static OfflineLog.End checkedEnd(OfflineRaft raft, Path storage, NodeId self) throws IOException {
+    private static OfflineLog.End checkedEnd(OfflineRaftStorage raft, Path storage, NodeId self) throws IOException {
         OfflineLog.End end = raft.log().check();
         if (end.damage().isPresent()) {
             throw damaged(storage, end.damage().get());
         }
         long stored = Math.max(end.last().index(), snapshotIndex(raft));
         if (stored < raft.lastProven(self)) {
-            throw damaged(storage, OfflineRaft.endMissing(stored, raft.lastProven(self)));
+            throw damaged(storage, OfflineRaftStorage.endMissing(stored, raft.lastProven(self)));
         }
         return end;
     }
 
-    private static long snapshotIndex(OfflineRaft raft) throws IOException {
+    private static long snapshotIndex(OfflineRaftStorage raft) throws IOException {
         return raft.snapshots().stream()
                 .mapToLong(each -> each.at().index())
                 .max()

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.logfile;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
 import dev.quorumgate.common.text.FileFailure;
@@ -27,7 +27,7 @@ public final class OfflineLog {
     public interface Entries {
         void batch(LogPosition at, PartialEntry entry) throws IOException;
 
-        void configuration(LogPosition at, Configuration members) throws IOException;
+        void configuration(LogPosition at, ClusterConfiguration members) throws IOException;
 
         /** An entry that Ratis wrote for itself. */
         void other(LogPosition at) throws IOException;
@@ -105,7 +105,7 @@ public final class OfflineLog {
     private static void pass(LogPosition at, LogEntryProto entry, Entries entries) throws IOException {
         switch (entry.getLogEntryBodyCase()) {
             case STATEMACHINELOGENTRY -> entries.batch(at, PartialEntry.of(entry));
-            case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaft.configuration(entry));
+            case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaftStorage.configuration(entry));
             case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
         }
     }

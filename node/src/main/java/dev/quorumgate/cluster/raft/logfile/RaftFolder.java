@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.logfile;
 
 import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
-import dev.quorumgate.cluster.raft.workaround.LostVote;
+import dev.quorumgate.cluster.raft.workaround.VoteFileRepair;
 import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,15 +19,15 @@ public final class RaftFolder {
     private final Path storage;
     private final String clusterId;
     private final Path group;
-    private final OfflineRaft content;
-    private final AppliedMark applied;
+    private final OfflineRaftStorage content;
+    private final AppliedIndexFile applied;
 
     private RaftFolder(Path storage, String clusterId) {
         this.storage = storage;
         this.clusterId = clusterId;
         this.group = DataLayout.group(storage, clusterId);
-        this.content = OfflineRaft.in(storage, clusterId);
-        this.applied = new AppliedMark(group);
+        this.content = OfflineRaftStorage.in(storage, clusterId);
+        this.applied = new AppliedIndexFile(group);
     }
 
     /**
@@ -57,7 +57,7 @@ public final class RaftFolder {
         if (!Files.isDirectory(group)) {
             return Optional.of(name + "', the directory of its cluster");
         }
-        if (content.term().isEmpty() && !LostVote.isIn(group)) {
+        if (content.term().isEmpty() && !VoteFileRepair.isIn(group)) {
             return Optional.of(name + "/current/raft-meta' with the term and the vote");
         }
         if (content.hasLog()) {
@@ -88,8 +88,8 @@ public final class RaftFolder {
 
     /** Prepares the folder for the first start of this version. When it returns, the term and the vote are on disk. */
     public void prepare() throws IOException {
-        if (content.term().isEmpty() && !(LostVote.isIn(group) && showsUse())) {
-            SnapshotSeed.writeEmpty(storage, UUID.fromString(clusterId));
+        if (content.term().isEmpty() && !(VoteFileRepair.isIn(group) && showsUse())) {
+            RaftStorageInitializer.writeEmpty(storage, UUID.fromString(clusterId));
         } else if (!content.hasLog()) {
             applied.allowEmptyLog();
         }

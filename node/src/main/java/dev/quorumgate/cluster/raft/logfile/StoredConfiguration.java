@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.raft.logfile;
 
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Rejoining;
+import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
 import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
@@ -32,15 +32,15 @@ public final class StoredConfiguration {
     private StoredConfiguration() {}
 
     /** The members; empty if no intact file has them. */
-    public static Optional<Configuration> read(Path storage, String clusterId) throws IOException {
+    public static Optional<ClusterConfiguration> read(Path storage, String clusterId) throws IOException {
         return clusterId.isEmpty() ? Optional.empty() : read(DataLayout.group(storage, clusterId));
     }
 
     /** The same for Ratis's folder of a cluster. */
-    static Optional<Configuration> read(Path group) throws IOException {
+    static Optional<ClusterConfiguration> read(Path group) throws IOException {
         Path current = DataLayout.current(group);
         return newest(entryIn(current.resolve(NAME)), entryIn(current.resolve(ConfigurationCopy.NAME)))
-                .map(OfflineRaft::configuration);
+                .map(OfflineRaftStorage::configuration);
     }
 
     /**
@@ -52,7 +52,7 @@ public final class StoredConfiguration {
         Path current = DataLayout.current(DataLayout.group(storage, clusterId));
         Path file = current.resolve(NAME);
         Path copyFile = current.resolve(ConfigurationCopy.NAME);
-        OfflineRaft raft = OfflineRaft.in(storage, clusterId);
+        OfflineRaftStorage raft = OfflineRaftStorage.in(storage, clusterId);
         Optional<LogEntryProto> own = entryIn(file);
         Optional<LogEntryProto> copy = entryIn(copyFile);
         Optional<LogEntryProto> newest = newest(own, copy);
@@ -95,7 +95,7 @@ public final class StoredConfiguration {
         }
         try {
             LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            return OfflineRaft.configuration(entry).all().isEmpty() ? Optional.empty() : Optional.of(entry);
+            return OfflineRaftStorage.configuration(entry).all().isEmpty() ? Optional.empty() : Optional.of(entry);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -104,7 +104,7 @@ public final class StoredConfiguration {
     private static IOException lost(Path storage, Path file, Member self) {
         return new IOException("file '" + file
                 + "' with the members of the cluster is missing, empty or damaged, and the log does not have them any more. If the other members have a leader, copy that file from the leader, or replace this member: "
-                + Rejoining.steps(self.name())
+                + RejoinInstructions.steps(self.name())
                 + ". If there are no other members, or none of them starts, start a new cluster with the data: quorumgate recover apply "
                 + storage + " --members=" + self);
     }

@@ -4,12 +4,12 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
-import dev.quorumgate.cluster.raft.workaround.StuckTransfer;
+import dev.quorumgate.cluster.raft.workaround.StuckTransferDetector;
 import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
@@ -45,12 +45,12 @@ public final class LeadershipTransfer implements AutoCloseable {
     private static final long CHECK_MILLIS = 20;
 
     private final RaftServer server;
-    private final Division division;
+    private final RatisDivision division;
     private final VotingPeriod voting;
     private final ClientId clientId = ClientId.randomId();
-    private final OwnerThread thread = new OwnerThread("leadership-transfer");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("leadership-transfer");
 
-    public LeadershipTransfer(RaftServer server, Division division, VotingPeriod voting) {
+    public LeadershipTransfer(RaftServer server, RatisDivision division, VotingPeriod voting) {
         this.voting = voting;
         this.server = server;
         this.division = division;
@@ -150,7 +150,7 @@ public final class LeadershipTransfer implements AutoCloseable {
             if (cause == null || (to != null && isLeader(to))) {
                 awaitLeader(to, deadline, done);
             } else {
-                if (to != null && StuckTransfer.follows(cause)) {
+                if (to != null && StuckTransferDetector.follows(cause)) {
                     endFailedTransfer(to);
                 }
                 done.completeExceptionally(exception(Futures.cause(cause)));
@@ -159,7 +159,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         return done;
     }
 
-    /** Only an election ends a {@link StuckTransfer}. */
+    /** Only an election ends a {@link StuckTransferDetector}. */
     private void endFailedTransfer(NodeId to) {
         logger.warn(
                 "the transfer of leadership to {} failed; this node steps down, so that a leader is elected again",

@@ -1,18 +1,18 @@
 package dev.quorumgate.cluster.raft.members;
 
-import dev.quorumgate.cluster.model.ChangeUnderWayException;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ChangeInProgressException;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership.ChangeProgress;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.raft.base.PeerLink;
-import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
-import dev.quorumgate.cluster.raft.write.Markers;
+import dev.quorumgate.cluster.raft.write.BarrierAppender;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,11 +49,11 @@ public final class RatisMembership implements AutoCloseable {
     private static final int NOTICES = 3;
 
     private final RaftServer server;
-    private final Division division;
+    private final RatisDivision division;
     private final PeerLink link;
-    private final Markers markers;
+    private final BarrierAppender markers;
     private final ClientId clientId = ClientId.randomId();
-    private final OwnerThread thread = new OwnerThread("membership");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("membership");
 
     private final AtomicReference<@Nullable Change> underWay = new AtomicReference<>();
 
@@ -65,7 +65,7 @@ public final class RatisMembership implements AutoCloseable {
      */
     private record Change(String why, Optional<Member> added) {}
 
-    public RatisMembership(RaftServer server, Division division, PeerLink link, Markers markers) {
+    public RatisMembership(RaftServer server, RatisDivision division, PeerLink link, BarrierAppender markers) {
         this.server = server;
         this.division = division;
         this.link = link;
@@ -83,7 +83,7 @@ public final class RatisMembership implements AutoCloseable {
 
     /** Like {@link dev.quorumgate.cluster.model.Membership#change}. */
     public CompletableFuture<Long> change(
-            Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
+            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
         if (!division.isReadyLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
         }
@@ -96,7 +96,7 @@ public final class RatisMembership implements AutoCloseable {
         Change other = underWay.compareAndExchange(null, new Change(why, added));
         if (other != null) {
             return CompletableFuture.failedFuture(
-                    new ChangeUnderWayException("another membership change is in progress: " + other.why));
+                    new ChangeInProgressException("another membership change is in progress: " + other.why));
         }
         logger.info("changing the members: {}", why);
         CompletableFuture<Long> changed = submit(from, to);
@@ -109,7 +109,7 @@ public final class RatisMembership implements AutoCloseable {
                 logger.warn("cannot change the members ({}): {}", why, failure.getMessage());
             }
         });
-        new CatchUp(division, markers, thread, from, added, progress, changed).reportProgress();
+        new CatchUpReporter(division, markers, thread, from, added, progress, changed).reportProgress();
         return changed;
     }
 
@@ -118,10 +118,10 @@ public final class RatisMembership implements AutoCloseable {
         thread.close();
     }
 
-    private CompletableFuture<Long> submit(Configuration from, Configuration to) {
+    private CompletableFuture<Long> submit(ClusterConfiguration from, ClusterConfiguration to) {
         if (!division.isStable() || division.members().index() != from.index()) {
             return CompletableFuture.failedFuture(
-                    new ChangeUnderWayException("the membership has changed in the meantime; check it and try again"));
+                    new ChangeInProgressException("the membership has changed in the meantime; check it and try again"));
         }
         if (to.all().stream().map(Member::name).distinct().count() < to.all().size()) {
             // Ratis checks this too late: it would keep the change in progress forever.
@@ -160,11 +160,11 @@ public final class RatisMembership implements AutoCloseable {
     private static NodeException exception(Throwable cause, Optional<Member> added) {
         String reason = String.valueOf(cause.getMessage());
         if (cause instanceof ReconfigurationInProgressException) {
-            return new ChangeUnderWayException("another membership change is not complete yet; try again");
+            return new ChangeInProgressException("another membership change is not complete yet; try again");
         }
         if (cause instanceof ReconfigurationTimeoutException && added.isPresent()) {
             Member member = added.get();
-            return new SilentMemberException(
+            return new MemberUnreachableException(
                     member.name(),
                     member.raftAddress(),
                     "a member that has to receive the log did not respond to the leader for 10 s, so this change was not made; can the leader reach "
@@ -178,7 +178,7 @@ public final class RatisMembership implements AutoCloseable {
     }
 
     /** Ratis stops sending entries to removed members before they can learn about it. */
-    private void notifyRemoved(Configuration from, Configuration to, long index) {
+    private void notifyRemoved(ClusterConfiguration from, ClusterConfiguration to, long index) {
         for (Member member : from.all()) {
             if (to.all().stream().noneMatch(other -> other.id().equals(member.id()))) {
                 notifyRemoved(member, index, NOTICES);
@@ -195,7 +195,7 @@ public final class RatisMembership implements AutoCloseable {
                 });
     }
 
-    private static Optional<Member> added(Configuration from, Configuration to) {
+    private static Optional<Member> added(ClusterConfiguration from, ClusterConfiguration to) {
         return to.all().stream()
                 .filter(member ->
                         from.all().stream().noneMatch(known -> known.id().equals(member.id())))

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.ratis;
 
-import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -11,8 +11,8 @@ import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
 /** The times that the disk needs to confirm writes of the log. Ratis measures them in its own registry. */
-public record LogSyncTimes(long count, Duration median, Duration p99, Moment taken) {
-    static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO, Moment.now());
+public record LogSyncTimes(long count, Duration median, Duration p99, SuspendAwareInstant taken) {
+    static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO, SuspendAwareInstant.now());
 
     /** Quantiles also change without writes, as old samples lose their weight. */
     private static final Duration KEPT = Duration.ofSeconds(10);
@@ -37,7 +37,7 @@ public record LogSyncTimes(long count, Duration median, Duration p99, Moment tak
                 count,
                 Duration.ofNanos((long) times.getMedian()),
                 Duration.ofNanos((long) times.get99thPercentile()),
-                Moment.now());
+                SuspendAwareInstant.now());
     }
 
     private static Optional<Timer> timer(String member) {

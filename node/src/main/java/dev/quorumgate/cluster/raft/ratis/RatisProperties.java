@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.ratis;
 
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.storage.folder.DataLayout;
 import java.io.File;
@@ -78,7 +78,7 @@ public final class RatisProperties {
         // when a node starts, there is no leader that it could disturb
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, FIRST_ELECTION_MIN);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(200));
-        // for appends; RatisStart gives vote requests more time
+        // for appends; RatisStarter gives vote requests more time
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.max(millis(3_000), max));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, millis(10_000));
         // also the time after which a leader that has lost its majority stands for election again; the default is 10 s
@@ -91,7 +91,7 @@ public final class RatisProperties {
 
     private static void setLog(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
         // Small segments, and few of them in memory: the log is deleted by segments, and closed ones stay on the heap.
-        long share = HeapPlan.ofThisProcess().bytesOf(HeapPlan.Part.LOG);
+        long share = HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.LOG);
         long segmentBytes = Math.min(Math.min(2L * MEBIBYTE, share / 6), settings.snapshotLogBytes() / 8);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.ratis;
 
 import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.common.tls.MutualTls;
-import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -32,7 +32,7 @@ public final class RatisTls {
     private static final String PORT = "cluster port";
 
     private final MutualTls tls;
-    private final TlsRefusals refusals = new TlsRefusals();
+    private final HandshakeFailureLogger refusals = new HandshakeFailureLogger();
 
     public RatisTls(MutualTls tls) {
         this.tls = tls;

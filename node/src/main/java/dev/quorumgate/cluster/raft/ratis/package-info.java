@@ -1,6 +1,6 @@
 /**
  * Configures Ratis, and translates between its types and ours. Start at
- * {@link dev.quorumgate.cluster.raft.ratis.Division}.
+ * {@link dev.quorumgate.cluster.raft.ratis.RatisDivision}.
  */
 @NullMarked
 package dev.quorumgate.cluster.raft.ratis;

@@ -1,11 +1,11 @@
 package dev.quorumgate.cluster.raft.read;
 
-import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.raft.apply.AppliedIndex;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A follower learns that an entry is committed from the next message of the leader. When nothing is written, that is the next
  * heartbeat. So while a read waits, this node asks the leader to send a heartbeat at once.
  */
-public final class ReadBarrier implements GroupsReader, AutoCloseable {
+public final class ReadBarrier implements StateReader, AutoCloseable {
     /** Once is not enough: a heartbeat during the transfer of entries to the follower has no commit index. */
     private static final long REQUEST_MILLIS = 5;
 
-    private final LeaderSearch search;
+    private final LeaderLocator search;
     private final AppliedIndex applied;
-    private final Supplier<Groups> view;
+    private final Supplier<StateView> view;
     private final LongConsumer requestCommitIndex;
     private final Duration timeout;
-    private final OwnerThread thread = new OwnerThread("read-barrier");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("read-barrier");
     private final CommitIndexRequests requests = new CommitIndexRequests();
     /** When the latest confirmed read began, by {@link System#nanoTime}. */
     private final AtomicReference<@Nullable Long> confirmedRead = new AtomicReference<>();
@@ -40,9 +40,9 @@ public final class ReadBarrier implements GroupsReader, AutoCloseable {
      * @param timeout of a read
      */
     public ReadBarrier(
-            LeaderSearch search,
+            LeaderLocator search,
             AppliedIndex applied,
-            Supplier<Groups> view,
+            Supplier<StateView> view,
             LongConsumer requestCommitIndex,
             Duration timeout) {
         this.search = search;
@@ -58,14 +58,14 @@ public final class ReadBarrier implements GroupsReader, AutoCloseable {
     }
 
     @Override
-    public Groups latest() {
+    public StateView latest() {
         return view.get();
     }
 
     @Override
-    public CompletableFuture<Groups> linearizable() {
+    public CompletableFuture<StateView> linearizable() {
         long begun = System.nanoTime();
-        CompletableFuture<Groups> result = new CompletableFuture<>();
+        CompletableFuture<StateView> result = new CompletableFuture<>();
         Futures.whenDone(search.find(timeout), (leader, failure) -> {
             if (leader != null) {
                 await(leader.readIndex(), begun, result);
@@ -78,11 +78,11 @@ public final class ReadBarrier implements GroupsReader, AutoCloseable {
         return result;
     }
 
-    private void await(long index, long begun, CompletableFuture<Groups> result) {
+    private void await(long index, long begun, CompletableFuture<StateView> result) {
         // No later than a search ends, so that a client with the same timeout gets the reason.
-        Duration left = timeout.minus(LeaderSearch.silenceCheck(timeout)).minusNanos(System.nanoTime() - begun);
+        Duration left = timeout.minus(LeaderLocator.silenceCheck(timeout)).minusNanos(System.nanoTime() - begun);
         Futures.whenDone(reached(index, left), (isReached, failure) -> {
-            Groups current = view.get();
+            StateView current = view.get();
             if (current.position().appliedIndex() >= index) {
                 confirmedRead.accumulateAndGet(begun, (a, b) -> a == null || b - a > 0 ? b : a);
                 result.complete(current);

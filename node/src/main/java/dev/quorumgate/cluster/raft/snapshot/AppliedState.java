@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
@@ -9,8 +9,8 @@ import org.apache.ratis.server.protocol.TermIndex;
  * @param term the term of that entry
  * @param logBytes the size of the entries that were applied since a snapshot was loaded
  */
-public record AppliedState(Groups view, long term, long logBytes) {
-    public static final AppliedState EMPTY = new AppliedState(Groups.EMPTY, 0, 0);
+public record AppliedState(StateView view, long term, long logBytes) {
+    public static final AppliedState EMPTY = new AppliedState(StateView.EMPTY, 0, 0);
 
     public long index() {
         return view.position().appliedIndex();

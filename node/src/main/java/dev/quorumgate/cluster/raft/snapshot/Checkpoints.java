@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.raft.snapshot;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.folder.DurableFile;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.File;
@@ -68,7 +68,7 @@ public final class Checkpoints implements StateMachineStorage {
 
     /** The number of groups and series in a snapshot. */
     record Size(long groups, long series) {
-        static Size of(Groups groups) {
+        static Size of(StateView groups) {
             return new Size(groups.byKey().size(), groups.seriesCount());
         }
     }

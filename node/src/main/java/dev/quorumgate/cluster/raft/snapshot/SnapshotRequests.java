@@ -1,10 +1,10 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.cluster.raft.ratis.Division;
-import dev.quorumgate.cluster.raft.workaround.HeldSegments;
+import dev.quorumgate.cluster.raft.ratis.RatisDivision;
+import dev.quorumgate.cluster.raft.workaround.OpenSegmentHandles;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,17 +19,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * pushes would wait. Thread-safe.
  */
 public final class SnapshotRequests implements AutoCloseable {
-    private final Division division;
+    private final RatisDivision division;
     private final SnapshotWriter writer;
     private final Checkpoints checkpoints;
     private final Path logFolder;
-    private final OwnerThread thread = new OwnerThread("raft-snapshots");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("raft-snapshots");
     private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
     private final AtomicBoolean isAutomaticQueued = new AtomicBoolean();
 
     private volatile long forgottenIndex = -1;
 
-    public SnapshotRequests(Division division, SnapshotWriter writer, Checkpoints checkpoints, RaftSettings settings) {
+    public SnapshotRequests(RatisDivision division, SnapshotWriter writer, Checkpoints checkpoints, RaftSettings settings) {
         this.division = division;
         this.writer = writer;
         this.checkpoints = checkpoints;
@@ -113,7 +113,7 @@ public final class SnapshotRequests implements AutoCloseable {
         // An installation empties the queue of the log, and deletes the log itself.
         if (index > forgottenIndex && !writer.isPaused()) {
             forgottenIndex = index;
-            HeldSegments held = HeldSegments.in(logFolder);
+            OpenSegmentHandles held = OpenSegmentHandles.in(logFolder);
             // Ratis logs a failure.
             Futures.whenDone(division.forgetLog(index), (purged, failure) -> {
                 if (!thread.run(held::release)) {

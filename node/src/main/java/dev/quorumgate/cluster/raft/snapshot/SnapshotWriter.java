@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.text.ByteCount;
@@ -32,7 +32,7 @@ public final class SnapshotWriter {
     private static final long SPARE_BYTES = 1 << 20;
 
     /** Replaced groups stay on the heap until the store is updated, and large ones may take twice their size in the log. */
-    private static final long STORE_LAG_BYTES_MAX = HeapPlan.ofThisProcess().bytesOf(HeapPlan.Part.STORE_LAG);
+    private static final long STORE_LAG_BYTES_MAX = HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.STORE_LAG);
 
     /** At this lag, pushes wait. */
     private static final long WAITING_LAG_BYTES = 2 * STORE_LAG_BYTES_MAX;

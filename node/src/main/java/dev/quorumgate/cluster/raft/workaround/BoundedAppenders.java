@@ -21,7 +21,7 @@ import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * The gRPC transport of Ratis, with {@link LostEntries} and two more limits on the senders of a leader. Ratis creates it by its name.
+ * The gRPC transport of Ratis, with {@link FollowerLogLossDetector} and two more limits on the senders of a leader. Ratis creates it by its name.
  *
  * <p>Requests stay small. Ratis has one limit for the size of an entry and for the size of a request. So a member that catches up would get
  * several requests of 16 MiB at a time, which is more than a small heap holds.
@@ -51,7 +51,7 @@ public final class BoundedAppenders implements RpcType {
         return new GrpcFactory(parameters) {
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-                LostEntries lost = new LostEntries(follower);
+                FollowerLogLossDetector lost = new FollowerLogLossDetector(follower);
                 LogAppender sender = new GrpcLogAppender(server, state, follower) {
                     @Override
                     protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {

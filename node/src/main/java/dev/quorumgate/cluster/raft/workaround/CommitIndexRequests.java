@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.workaround;
 
-import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -12,10 +12,10 @@ import org.apache.ratis.rpc.CallId;
  * Thread-safe.
  */
 public final class CommitIndexRequests {
-    private final Division division;
+    private final RatisDivision division;
     private final ClientId clientId = ClientId.randomId();
 
-    public CommitIndexRequests(Division division) {
+    public CommitIndexRequests(RatisDivision division) {
         this.division = division;
     }
 

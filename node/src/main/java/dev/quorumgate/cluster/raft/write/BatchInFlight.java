@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.raft.write;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.storage.codec.CommandCodec;
@@ -26,30 +26,30 @@ final class BatchInFlight {
     private static final EncodedCommand NO_EFFECT = CommandCodec.encode(
             new Command.Delete(GroupingKey.of(Map.of("job", "none-2f1c9a04-7d5e-4b7e-9d0a-5a8e61c0b3f7"))));
 
-    private final List<HeldCommand> commands;
-    private final Progress progress;
+    private final List<PendingCommand> commands;
+    private final CommandTimeoutPolicy progress;
     private Proposal proposal;
     private boolean mayBeInLog;
     private String lastReason = "";
     private Duration nextAttemptTimeout = RaftSettings.TRY_TIMEOUT;
-    private Attempt attempt = new Attempt(new CompletableFuture<>(), Moment.now(), Duration.ZERO);
+    private Attempt attempt = new Attempt(new CompletableFuture<>(), SuspendAwareInstant.now(), Duration.ZERO);
 
-    private record Attempt(CompletableFuture<ProposeResult> result, Moment begun, Duration timeout) {}
+    private record Attempt(CompletableFuture<ProposeResult> result, SuspendAwareInstant begun, Duration timeout) {}
 
-    BatchInFlight(Proposal.Id id, List<HeldCommand> commands, Progress progress) {
+    BatchInFlight(Proposal.Id id, List<PendingCommand> commands, CommandTimeoutPolicy progress) {
         this.commands = commands;
         this.progress = progress;
         this.proposal = new Proposal(
                 id,
-                CommandCodec.encode(commands.stream().map(HeldCommand::command).toList()));
+                CommandCodec.encode(commands.stream().map(PendingCommand::command).toList()));
     }
 
-    List<HeldCommand> commands() {
+    List<PendingCommand> commands() {
         return commands;
     }
 
     /** Begins an attempt. */
-    CompletableFuture<ProposeResult> send(Batcher.Sender sender, Moment now) {
+    CompletableFuture<ProposeResult> send(Batcher.Sender sender, SuspendAwareInstant now) {
         Duration attemptTimeout = attemptTimeout(now);
         CompletableFuture<ProposeResult> result;
         try {
@@ -65,7 +65,7 @@ final class BatchInFlight {
      * At most until the deadline of the commands. After that, they are reported as unknown, and might enter the log after
      * newer pushes.
      */
-    private Duration attemptTimeout(Moment now) {
+    private Duration attemptTimeout(SuspendAwareInstant now) {
         Duration timeout = progress.timeout(now);
         Duration left = commands.stream()
                 .map(each -> timeout.minus(each.arrived().until(now)))
@@ -98,9 +98,9 @@ final class BatchInFlight {
      * replaced, because the attempt might store them after newer pushes. If an earlier attempt was stored, the leader returns
      * the results of that one, so each command keeps its place.
      */
-    boolean prepareRetry(Moment now) {
+    boolean prepareRetry(SuspendAwareInstant now) {
         expireLate(now);
-        for (HeldCommand each : unanswered()) {
+        for (PendingCommand each : unanswered()) {
             if (!each.isWanted().getAsBoolean()) {
                 each.fail(new OutcomeUnknownException("the request was abandoned: " + lastReason));
             }
@@ -116,7 +116,7 @@ final class BatchInFlight {
     }
 
     /** Answers the late commands, and ends the attempt if it is overdue or no client waits for it. */
-    void sweep(Batcher.Sender sender, Moment now) {
+    void sweep(Batcher.Sender sender, SuspendAwareInstant now) {
         expireLate(now);
         if (unanswered().stream().noneMatch(each -> each.isWanted().getAsBoolean())) {
             sender.withdraw(attempt.result); // it might still succeed, after newer pushes
@@ -131,16 +131,16 @@ final class BatchInFlight {
         commands.forEach(each -> each.fail(new OutcomeUnknownException(reason)));
     }
 
-    private void expireLate(Moment now) {
+    private void expireLate(SuspendAwareInstant now) {
         Duration timeout = progress.timeout(now);
-        for (HeldCommand each : commands) {
+        for (PendingCommand each : commands) {
             if (each.isLate(now, timeout)) {
                 each.fail(new OutcomeUnknownException("no response in " + timeout.toSeconds() + " s: " + lastReason));
             }
         }
     }
 
-    private List<HeldCommand> unanswered() {
+    private List<PendingCommand> unanswered() {
         return commands.stream().filter(each -> !each.isAnswered()).toList();
     }
 }

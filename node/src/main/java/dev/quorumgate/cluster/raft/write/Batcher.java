@@ -5,14 +5,14 @@ import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.TooLargeException;
-import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.Inbox;
-import dev.quorumgate.common.concurrent.Moment;
-import dev.quorumgate.common.concurrent.OwnerThread;
-import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.common.concurrent.BatchingQueue;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.concurrent.PauseDetector;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 
 /**
  * Sends the commands of this node to the leader in batches. While a batch is being replicated, new commands wait in the
- * {@link CommandQueue}, and leave together in the next one; {@link Linger} decides when. {@link LeaderPath} takes a batch to
+ * {@link CommandQueue}, and leave together in the next one; {@link LingerPolicy} decides when. {@link ProposalForwarder} takes a batch to
  * the next step of a push, the {@link EntryAppender} of the leader.
  *
  * <p>A batch that may be in the log is sent again with the same id until its commands time out; the leader applies it exactly
@@ -54,15 +54,15 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private static final String STOPPING = "this node is stopping";
 
     private final int commandBytesMax;
-    private final Supplier<Moment> clock;
+    private final Supplier<SuspendAwareInstant> clock;
     private final Supplier<Optional<String>> refusal;
     private final Sender sender;
     private final ByteString clientId = Proposal.newClientId();
-    private final HeldLimit held = new HeldLimit(HeapPlan.ofThisProcess().bytesOf(HeapPlan.Part.COMMANDS));
-    private final Progress progress;
-    private final OwnerThread thread = new OwnerThread("command-log");
-    private final Inbox<HeldCommand> arrivals = new Inbox<>(() -> thread.run(this::sendMore));
-    private final Linger linger = new Linger(LINGER_PER_COMMAND, System::nanoTime, thread::later);
+    private final PendingCommandLimiter held = new PendingCommandLimiter(HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.COMMANDS));
+    private final CommandTimeoutPolicy progress;
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("command-log");
+    private final BatchingQueue<PendingCommand> arrivals = new BatchingQueue<>(() -> thread.run(this::sendMore));
+    private final LingerPolicy linger = new LingerPolicy(LINGER_PER_COMMAND, System::nanoTime, thread::later);
     private final CommandQueue waiting;
     private final List<BatchInFlight> batches = new ArrayList<>();
 
@@ -100,21 +100,21 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
     /**
      * @param commandBytesMax size of the largest command, encoded
-     * @param timeout how long a command is held and retried while the log makes no {@link Progress}
+     * @param timeout how long a command is held and retried while the log makes no {@link CommandTimeoutPolicy}
      * @param clock for the deadlines of commands
      * @param refusal why this node must not store anything, for example because another cluster has it as a member; usually empty
      */
     public Batcher(
             int commandBytesMax,
             Duration timeout,
-            Supplier<Moment> clock,
+            Supplier<SuspendAwareInstant> clock,
             Supplier<Optional<String>> refusal,
             Sender sender) {
         this.commandBytesMax = commandBytesMax;
         this.clock = clock;
         this.refusal = refusal;
         this.sender = sender;
-        this.progress = new Progress(timeout, clock.get(), PauseWatch.ofThisProcess()::endedWithin);
+        this.progress = new CommandTimeoutPolicy(timeout, clock.get(), PauseDetector.ofThisProcess()::endedWithin);
         this.waiting = new CommandQueue(timeout, progress, sender::leaderless, refusal);
     }
 
@@ -127,12 +127,12 @@ public final class Batcher implements CommandLog, AutoCloseable {
                         ? CommandQueue.BATCH_BYTES_MAX
                         : Math.max(commandBytesMax, CommandQueue.BATCH_BYTES_MAX));
         if (encoded.size() > commandBytesMax) {
-            return CompletableFuture.failedFuture(new TooLargeException("it takes " + encoded.size()
+            return CompletableFuture.failedFuture(new CommandTooLargeException("it takes " + encoded.size()
                     + " bytes in the log, with the grouping labels on each metric; the limit is " + commandBytesMax));
         }
         // commands that a leader of an earlier version refuses must not delay others that may be in the log already
         boolean alone = encoded.format() > appliedFormat || encoded.unpackedBytes() > 0;
-        HeldCommand arrived = new HeldCommand(
+        PendingCommand arrived = new PendingCommand(
                 encoded,
                 progress.arrival(clock.get(), waited),
                 () -> refusal.get().isEmpty() && isWanted.getAsBoolean(),
@@ -153,7 +153,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private void sendMore() {
         waiting.addFrom(arrivals);
         while (inFlight < IN_FLIGHT_MAX && !waiting.isEmpty() && !lingers()) {
-            List<HeldCommand> commands = waiting.takeBatch(clock.get());
+            List<PendingCommand> commands = waiting.takeBatch(clock.get());
             if (!commands.isEmpty()) {
                 BatchInFlight batch = new BatchInFlight(new Proposal.Id(clientId, ++lastCallId), commands, progress);
                 batches.add(batch);
@@ -163,14 +163,14 @@ public final class Batcher implements CommandLog, AutoCloseable {
             }
         }
         // While commands wait, a timer or the end of a batch wakes this thread anyway.
-        int enough = inFlight > 0 ? Linger.ENOUGH_COMMANDS : Math.min(linger.expected(), Linger.ENOUGH_COMMANDS);
+        int enough = inFlight > 0 ? LingerPolicy.ENOUGH_COMMANDS : Math.min(linger.expected(), LingerPolicy.ENOUGH_COMMANDS);
         int missing = inFlight < IN_FLIGHT_MAX ? Math.max(1, enough - waiting.size()) : Integer.MAX_VALUE;
         arrivals.wakeAt(waiting.isEmpty() ? 1 : missing);
         sweepLater();
     }
 
     private boolean lingers() {
-        boolean isFull = waiting.size() >= Linger.ENOUGH_COMMANDS || held.bytes() >= CommandQueue.BATCH_BYTES_MAX;
+        boolean isFull = waiting.size() >= LingerPolicy.ENOUGH_COMMANDS || held.bytes() >= CommandQueue.BATCH_BYTES_MAX;
         return !isFull && linger.holds(waiting.size(), inFlight, this::sendMore);
     }
 
@@ -205,7 +205,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
     /** Gives each command its outcome. Those that the state machine has deferred wait for the next batch. */
     private void answer(BatchInFlight batch, ProposeResult.Applied applied) {
-        List<HeldCommand> commands = batch.commands();
+        List<PendingCommand> commands = batch.commands();
         List<Outcome> outcomes;
         try {
             outcomes = OutcomeCodec.decode(applied.outcomes(), commands.size());
@@ -214,7 +214,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
             batch.giveUp("stored, but the leader's response is damaged: " + e.getMessage());
             return;
         }
-        List<HeldCommand> deferred = IntStream.range(0, commands.size())
+        List<PendingCommand> deferred = IntStream.range(0, commands.size())
                 .filter(i -> outcomes.get(i) instanceof Outcome.Deferred)
                 .mapToObj(commands::get)
                 .toList();
@@ -259,14 +259,14 @@ public final class Batcher implements CommandLog, AutoCloseable {
         if (batch.commands().size() == 1) {
             batch.commands().get(0).fail(new NotAppendedException(reason));
         } else {
-            waiting.putBack(batch.commands().stream().map(HeldCommand::onItsOwn).toList());
+            waiting.putBack(batch.commands().stream().map(PendingCommand::onItsOwn).toList());
         }
         finish(batch);
     }
 
     /** Disks are full, so pushes are refused, and deletions are sent with the next batch. */
     private void goOnWithoutPushes(BatchInFlight batch, String reason) {
-        for (HeldCommand each : batch.commands()) {
+        for (PendingCommand each : batch.commands()) {
             if (each.command().stores()) {
                 each.fail(new StoreFullException(reason));
             }
@@ -292,7 +292,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private void sweep() {
         sweeping = false;
         waiting.addFrom(arrivals);
-        Moment now = clock.get();
+        SuspendAwareInstant now = clock.get();
         progress.busy(now, sender.appliedIndex());
         waiting.expireLate(now);
         batches.forEach(batch -> batch.sweep(sender, now));

@@ -1,9 +1,9 @@
 package dev.quorumgate.cluster.raft.write;
 
-import dev.quorumgate.cluster.log.AbandonedException;
+import dev.quorumgate.cluster.log.CommandAbandonedException;
 import dev.quorumgate.cluster.log.NotAppendedException;
-import dev.quorumgate.common.concurrent.Inbox;
-import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.BatchingQueue;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,16 +27,16 @@ final class CommandQueue {
     private static final Duration WAIT_WITHOUT_LEADER_MIN = Duration.ofSeconds(1);
 
     private final Duration timeout;
-    private final Progress progress;
+    private final CommandTimeoutPolicy progress;
     private final Supplier<Duration> leaderless;
     private final Supplier<Optional<String>> refusal;
-    private final Deque<HeldCommand> waiting = new ArrayDeque<>();
+    private final Deque<PendingCommand> waiting = new ArrayDeque<>();
 
     /** Why the latest batch was not stored; empty if a later one was. */
     private String lastRefusal = "";
 
     CommandQueue(
-            Duration timeout, Progress progress, Supplier<Duration> leaderless, Supplier<Optional<String>> refusal) {
+            Duration timeout, CommandTimeoutPolicy progress, Supplier<Duration> leaderless, Supplier<Optional<String>> refusal) {
         this.timeout = timeout;
         this.progress = progress;
         this.leaderless = leaderless;
@@ -51,12 +51,12 @@ final class CommandQueue {
         return waiting.isEmpty();
     }
 
-    void addFrom(Inbox<HeldCommand> arrivals) {
+    void addFrom(BatchingQueue<PendingCommand> arrivals) {
         arrivals.drainTo(waiting);
     }
 
     /** Puts the unanswered ones of these commands before all others, in their order. */
-    void putBack(List<HeldCommand> commands) {
+    void putBack(List<PendingCommand> commands) {
         for (int i = commands.size() - 1; i >= 0; i--) {
             if (!commands.get(i).isAnswered()) {
                 waiting.addFirst(commands.get(i));
@@ -70,17 +70,17 @@ final class CommandQueue {
     }
 
     /** Takes the first commands that fit into a batch. The result is empty if none of them may be sent any more. */
-    List<HeldCommand> takeBatch(Moment now) {
+    List<PendingCommand> takeBatch(SuspendAwareInstant now) {
         Duration waitMax = waitMax(now);
-        Moment lastStored = progress.lastStored();
-        List<HeldCommand> batch = new ArrayList<>();
+        SuspendAwareInstant lastStored = progress.lastStored();
+        List<PendingCommand> batch = new ArrayList<>();
         int bytes = 0;
         while (!waiting.isEmpty() && (batch.isEmpty() || fits(waiting.element(), batch, bytes))) {
-            HeldCommand next = waiting.remove().since(lastStored);
+            PendingCommand next = waiting.remove().since(lastStored);
             if (next.isLate(now, waitMax)) {
                 failLate(next, now);
             } else if (!next.isWanted().getAsBoolean()) {
-                next.fail(refusal.get().map(NotAppendedException::new).orElseGet(AbandonedException::new));
+                next.fail(refusal.get().map(NotAppendedException::new).orElseGet(CommandAbandonedException::new));
             } else {
                 bytes += next.command().size();
                 batch.add(next);
@@ -89,15 +89,15 @@ final class CommandQueue {
         return batch;
     }
 
-    private static boolean fits(HeldCommand next, List<HeldCommand> batch, int bytes) {
+    private static boolean fits(PendingCommand next, List<PendingCommand> batch, int bytes) {
         return batch.size() < BATCH_COMMANDS_MAX
                 && bytes + next.command().size() <= BATCH_BYTES_MAX
                 && next.mayShareABatchWith(batch.get(0));
     }
 
-    void expireLate(Moment now) {
+    void expireLate(SuspendAwareInstant now) {
         Duration waitMax = waitMax(now);
-        Moment lastStored = progress.lastStored();
+        SuspendAwareInstant lastStored = progress.lastStored();
         waiting.removeIf(each -> {
             boolean isLate = each.since(lastStored).isLate(now, waitMax);
             if (isLate) {
@@ -116,12 +116,12 @@ final class CommandQueue {
      * How long a command may wait. This includes the time without a leader before it arrived, so that a load balancer that
      * tries one node after the other gets an answer before its client gives up.
      */
-    private Duration waitMax(Moment now) {
+    private Duration waitMax(SuspendAwareInstant now) {
         boolean isShort = leaderless.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;
         return isShort ? WAIT_WITHOUT_LEADER_MIN : progress.timeout(now);
     }
 
-    private void failLate(HeldCommand late, Moment now) {
+    private void failLate(PendingCommand late, SuspendAwareInstant now) {
         late.fail(new NotAppendedException(
                 "it waited " + late.arrived().until(now).toSeconds() + " s"
                         + (lastRefusal.isEmpty() ? " for earlier pushes" : ": " + lastRefusal)));

@@ -2,13 +2,13 @@ package dev.quorumgate.cluster.raft.write;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
-import dev.quorumgate.cluster.raft.apply.RecentResults;
+import dev.quorumgate.cluster.raft.apply.BatchResultCache;
 import dev.quorumgate.cluster.raft.base.LeaderLog;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.Moment;
-import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches to the log of this leader, in three steps: it admits a batch if it passes the {@link LeaderChecks}, joins the
+ * Appends batches to the log of this leader, in three steps: it admits a batch if it passes the {@link AppendPreconditions}, joins the
  * batches of all members that arrive at about the same time, and appends them as one entry. An entry costs about as much as
  * ten pushes. Ratis replicates the entry, and hands it to the next step of a push, {@link GroupStateMachine}. Thread-safe.
  *
@@ -50,16 +50,16 @@ public final class EntryAppender implements AutoCloseable {
 
     private final LeaderLog log;
     private final Function<Proposal, Optional<ProposeResult.Refused>> checks;
-    private final RecentResults results;
+    private final BatchResultCache results;
     private final BooleanSupplier sharing;
     private final ByteString clientId = Proposal.newClientId();
     private final LongAdder commits = new LongAdder();
     private final LongAdder commitNanos = new LongAdder();
 
     /** Only this thread uses the fields below. */
-    private final OwnerThread thread = new OwnerThread("propose");
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("propose");
 
-    private final Linger linger = new Linger(LINGER_PER_BATCH, System::nanoTime, thread::later);
+    private final LingerPolicy linger = new LingerPolicy(LINGER_PER_BATCH, System::nanoTime, thread::later);
     private final Deque<Attempt> waiting = new ArrayDeque<>();
 
     /** The batches of this term that wait, are under way, or ended with an unknown result. */
@@ -69,16 +69,16 @@ public final class EntryAppender implements AutoCloseable {
     private long lastCallId;
     private int inFlight;
 
-    private record Attempt(Proposal batch, int commands, Moment arrived, CompletableFuture<ProposeResult> result) {}
+    private record Attempt(Proposal batch, int commands, SuspendAwareInstant arrived, CompletableFuture<ProposeResult> result) {}
 
     /**
-     * @param checks {@link LeaderChecks#refusal}
+     * @param checks {@link AppendPreconditions#refusal}
      * @param sharing whether all members can read entries with several batches
      */
     public EntryAppender(
             LeaderLog log,
             Function<Proposal, Optional<ProposeResult.Refused>> checks,
-            RecentResults results,
+            BatchResultCache results,
             BooleanSupplier sharing) {
         this.log = log;
         this.checks = checks;
@@ -94,7 +94,7 @@ public final class EntryAppender implements AutoCloseable {
         }
         CompletableFuture<ProposeResult> result = new CompletableFuture<>();
         long arrivedIn = log.term();
-        Moment arrived = Moment.now();
+        SuspendAwareInstant arrived = SuspendAwareInstant.now();
         if (!thread.run(
                 () -> Futures.whenDone(accept(batch, arrived, arrivedIn), (done, never) -> result.complete(done)))) {
             result.complete(new ProposeResult.NotAppended("this node is stopping"));
@@ -117,7 +117,7 @@ public final class EntryAppender implements AutoCloseable {
         thread.close();
     }
 
-    private CompletableFuture<ProposeResult> accept(Proposal batch, Moment arrived, long arrivedIn) {
+    private CompletableFuture<ProposeResult> accept(Proposal batch, SuspendAwareInstant arrived, long arrivedIn) {
         refuseOverdue();
         if (!checkLeadership() || arrivedIn != term) {
             return CompletableFuture.completedFuture(NOT_LEADING);
@@ -173,7 +173,7 @@ public final class EntryAppender implements AutoCloseable {
 
     private static boolean isLarge(Attempt attempt) {
         return attempt.batch.unpackedBytes() > CommandQueue.BATCH_BYTES_MAX / 2
-                || attempt.commands >= Linger.ENOUGH_COMMANDS;
+                || attempt.commands >= LingerPolicy.ENOUGH_COMMANDS;
     }
 
     /** Takes the first batch, and those behind it that fit. */

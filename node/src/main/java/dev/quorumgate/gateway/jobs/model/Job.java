@@ -1,13 +1,13 @@
 package dev.quorumgate.gateway.jobs.model;
 
-import dev.quorumgate.gateway.address.RuleText;
+import dev.quorumgate.gateway.address.RuleYamlWriter;
 import dev.quorumgate.gateway.schedule.CronSchedule;
-import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.RunHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -43,12 +43,12 @@ public record Job(
         Optional<Instant> lastSuccess,
         Optional<Expectation> expectation,
         SilentGroups silent,
-        Optional<Fault> failure,
-        Optional<Fault> lastOutput,
+        Optional<FailureCause> failure,
+        Optional<FailureCause> lastOutput,
         Optional<Instant> runningSince,
         List<PastRun> runs,
         List<PastRun> reports,
-        List<Runs.Warned> warnings,
+        List<RunHistory.Warned> warnings,
         List<Flaky> flaky,
         Optional<Description> description,
         String explanation,
@@ -70,7 +70,7 @@ public record Job(
             long lastRunNanos,
             Optional<Instant> lastSuccess,
             Optional<Expectation> expectation,
-            Optional<Fault> failure,
+            Optional<FailureCause> failure,
             Optional<Flaky> flaky,
             boolean isSilent,
             Optional<Instant> runningSince,
@@ -141,7 +141,7 @@ public record Job(
      */
     public record Expectation(
             Schedule schedule,
-            Due due,
+            DueTime due,
             Optional<Duration> grace,
             long since,
             Origin origin,
@@ -183,7 +183,7 @@ public record Job(
             return Optional.empty();
         }
         OffsetDateTime last = Instant.ofEpochSecond(0, pushTimeNanos).atOffset(ZoneOffset.UTC);
-        return Optional.of(RuleText.of(
+        return Optional.of(RuleYamlWriter.of(
                 List.of(new Label(GroupingKey.JOB, name)),
                 "schedule: '" + last.getMinute() + " " + last.getHour()
                         + " * * *'  # as in its crontab; or expected_every: 1h, or never\n  timezone: UTC"));

@@ -40,7 +40,7 @@ public record BarChart(int width, int height, List<Bar> bars, String first, Stri
                     decimal(HEIGHT - height),
                     Integer.toString(step - 1),
                     decimal(height),
-                    bucket.bounds() + ": " + Format.value(bucket.count())));
+                    bucket.bounds() + ": " + DisplayFormat.value(bucket.count())));
         }
         int width = drawn.size() * step;
         boolean named = width >= NAMED_WIDTH_MIN;
@@ -58,8 +58,8 @@ public record BarChart(int width, int height, List<Bar> bars, String first, Stri
         for (Bucket bucket : buckets) {
             highest = bucket.count() > highest.count() ? bucket : highest;
         }
-        return "Histogram of " + Format.count(buckets.size(), "bucket") + "; most observations, "
-                + Format.value(highest.count()) + ", are in " + highest.bounds();
+        return "Histogram of " + DisplayFormat.count(buckets.size(), "bucket") + "; most observations, "
+                + DisplayFormat.value(highest.count()) + ", are in " + highest.bounds();
     }
 
     /** The percentage of {@code value} in {@code most}; 0 if it has no meaning. */

@@ -51,11 +51,11 @@ record Bucket(double lower, double upper, double count) {
             return "any value";
         }
         if (lower == Double.NEGATIVE_INFINITY) {
-            return "≤ " + Format.rounded(upper);
+            return "≤ " + DisplayFormat.rounded(upper);
         }
         return upper == Double.POSITIVE_INFINITY
-                ? "> " + Format.rounded(lower)
-                : Format.rounded(lower) + " to " + Format.rounded(upper);
+                ? "> " + DisplayFormat.rounded(lower)
+                : DisplayFormat.rounded(lower) + " to " + DisplayFormat.rounded(upper);
     }
 
     /** Returns the buckets of a histogram, of which each run of {@code together} is merged into one. */

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param leader the leader, if a majority has just confirmed it
  */
 public record ClusterPage(
-        String clusterId, NodeReport node, ClusterView view, Optional<String> leader, List<MemberLine> members) {
+        String clusterId, NodeReport node, ClusterView view, Optional<String> leader, List<MemberRow> members) {
     /**
      * The page.
      *
@@ -27,7 +27,7 @@ public record ClusterPage(
                 view,
                 isCurrent ? node.leader().map(NodeId::name) : Optional.empty(),
                 view.rows(node).stream()
-                        .map(row -> new MemberLine(
+                        .map(row -> new MemberRow(
                                 row, node.self().id(), view.configuration().all()))
                         .toList());
     }
@@ -39,11 +39,11 @@ public record ClusterPage(
 
     /** The highest known value, or a dash. */
     public String commitIndex() {
-        return view.commitIndex() < 0 ? "–" : Format.count(view.commitIndex());
+        return view.commitIndex() < 0 ? "–" : DisplayFormat.count(view.commitIndex());
     }
 
     /** The value of this node. */
     public String appliedIndex() {
-        return node.appliedIndex() < 0 ? "–" : Format.count(node.appliedIndex());
+        return node.appliedIndex() < 0 ? "–" : DisplayFormat.count(node.appliedIndex());
     }
 }

@@ -40,13 +40,13 @@ public record Distribution(
                 .limit(ROWS_MAX)
                 .map(quantile -> new Row(
                         Numbers.format(quantile.getQuantile()),
-                        Format.value(quantile.getValue()),
+                        DisplayFormat.value(quantile.getValue()),
                         BarChart.percent(quantile.getValue(), most)))
                 .toList();
         return new Distribution(
                 "summary",
                 Long.toUnsignedString(summary.getSampleCount()),
-                Format.value(summary.getSampleSum()),
+                DisplayFormat.value(summary.getSampleSum()),
                 mean(summary),
                 rows,
                 Optional.empty(),
@@ -71,13 +71,13 @@ public record Distribution(
         double most = counts.getMax();
         List<Row> rows = first.stream()
                 .map(bucket ->
-                        new Row(bucket.bounds(), Format.value(bucket.count()), BarChart.percent(bucket.count(), most)))
+                        new Row(bucket.bounds(), DisplayFormat.value(bucket.count()), BarChart.percent(bucket.count(), most)))
                 .toList();
         boolean isNative = NativeBucketRows.isNative(stored);
         return new Distribution(
                 isNative ? "native histogram, resolution " + histogram.getSchema() : "histogram",
                 Numbers.formatCount(histogram.getSampleCountFloat(), histogram.getSampleCount()),
-                Format.value(histogram.getSampleSum()),
+                DisplayFormat.value(histogram.getSampleSum()),
                 mean(histogram),
                 rows,
                 buckets == 0 ? Optional.empty() : Optional.of(BarChart.of(stored, buckets)),
@@ -94,7 +94,7 @@ public record Distribution(
     private static String mean(Histogram numbers) {
         double sum = numbers.getSampleSum();
         double count = Bucket.count(numbers.getSampleCountFloat(), numbers.getSampleCount());
-        return count > 0 && Double.isFinite(sum) ? Format.rounded(sum / count) : "";
+        return count > 0 && Double.isFinite(sum) ? DisplayFormat.rounded(sum / count) : "";
     }
 
     public boolean isSummary() {

@@ -6,7 +6,7 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public record FamilyView(
     /**
      * @param room how many lines the series may take; the last series may exceed it
      */
-    static FamilyView of(Groups view, GroupFamily held, GroupingKey key, int room) {
+    static FamilyView of(StateView view, GroupFamily held, GroupingKey key, int room) {
         MetricFamily family = held.family();
         List<SeriesView> series = new ArrayList<>();
         int left = room;
@@ -51,7 +51,7 @@ public record FamilyView(
     }
 
     /** Returns a family with only the value of its first series. The charts of a whole list of groups would take megabytes. */
-    static FamilyView preview(Groups view, GroupFamily held, GroupingKey key) {
+    static FamilyView preview(StateView view, GroupFamily held, GroupingKey key) {
         MetricFamily family = held.family();
         MetricCursor metric = family.cursor();
         List<SeriesView> first = metric.nextMetric()
@@ -60,14 +60,14 @@ public record FamilyView(
         return with(view, held, key, first);
     }
 
-    private static FamilyView with(Groups view, GroupFamily held, GroupingKey key, List<SeriesView> series) {
+    private static FamilyView with(StateView view, GroupFamily held, GroupingKey key, List<SeriesView> series) {
         MetricFamily family = held.family();
         return new FamilyView(
                 family.name(),
                 family.type().word().replace('_', ' '),
                 family.metadata().help().orElse(""),
                 family.metadata().unit().orElse(""),
-                Format.instant(held.pushedAtNanos()),
+                DisplayFormat.instant(held.pushedAtNanos()),
                 series,
                 family.metricCount(),
                 view.isWithheld(key, held.name()));

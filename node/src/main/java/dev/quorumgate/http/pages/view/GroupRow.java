@@ -1,13 +1,13 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.query.GroupSize;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +26,7 @@ public record GroupRow(
         String id,
         GroupingKey key,
         boolean isExpired,
-        GroupAddress address,
+        GroupLinks address,
         List<Label> labels,
         Optional<Instant> pushed,
         Optional<Failure> failure,
@@ -39,7 +39,7 @@ public record GroupRow(
      * @param title the kind of the cause
      */
     public record Failure(String title, boolean isRefusal, Instant time, String reason, String source, String output) {
-        public static Failure of(Fault fault) {
+        public static Failure of(FailureCause fault) {
             String title = switch (fault.cause()) {
                 case REFUSED -> "Push rejected";
                 case CONDITION, EXIT_CODE -> "Run failed";
@@ -47,9 +47,9 @@ public record GroupRow(
             };
             return new Failure(
                     title,
-                    fault.cause() == Fault.Cause.REFUSED,
-                    Format.instant(fault.timeNanos()),
-                    Format.reason(fault.reason()),
+                    fault.cause() == FailureCause.Cause.REFUSED,
+                    DisplayFormat.instant(fault.timeNanos()),
+                    DisplayFormat.reason(fault.reason()),
                     fault.source(),
                     fault.output());
         }
@@ -67,7 +67,7 @@ public record GroupRow(
     }
 
     static List<Label> firstLabels(GroupingKey key) {
-        return GroupAddress.jobFirst(key).stream().limit(LABELS_MAX).toList();
+        return GroupLinks.jobFirst(key).stream().limit(LABELS_MAX).toList();
     }
 
     public int furtherLabels() {
@@ -76,7 +76,7 @@ public record GroupRow(
 
     /** A short name. */
     public String title() {
-        return Format.label(labels.get(0).value(), TITLE_LENGTH_MAX);
+        return DisplayFormat.label(labels.get(0).value(), TITLE_LENGTH_MAX);
     }
 
     /** The path that the list uses to delete the group. */
@@ -84,14 +84,14 @@ public record GroupRow(
         return address.path().filter(path -> path.length() <= PATH_LENGTH_MAX);
     }
 
-    static GroupRow of(Groups view, Group group, JobJudge judge, int previewed, NameRules names) {
+    static GroupRow of(StateView view, Group group, JobEvaluator judge, int previewed, NameRules names) {
         return new GroupRow(
                 Long.toHexString(group.key().hash64()),
                 group.key(),
                 group.isExpired(),
-                GroupAddress.of(group.key(), names),
-                GroupAddress.jobFirst(group.key()),
-                Format.instantOrNever(group.pushTimeNanos()),
+                GroupLinks.of(group.key(), names),
+                GroupLinks.jobFirst(group.key()),
+                DisplayFormat.instantOrNever(group.pushTimeNanos()),
                 judge.faultOf(group).map(Failure::of),
                 group.families().size(),
                 GroupSize.of(group),

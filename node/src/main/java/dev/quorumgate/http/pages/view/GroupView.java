@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.NameRules;
@@ -12,7 +12,7 @@ import dev.quorumgate.metrics.write.TextEncoder;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public record GroupView(
     private static final int SMALL_SERIES = 20;
     private static final int TEXT_BYTES_MAX = 16 << 10;
 
-    static GroupView of(Groups view, Group group, JobJudge judge, NameRules names) {
+    static GroupView of(StateView view, Group group, JobEvaluator judge, NameRules names) {
         List<FamilyView> families = new ArrayList<>();
         int room = LINES_MAX;
         List<GroupFamily> held = group.families().all();
@@ -69,7 +69,7 @@ public record GroupView(
                 judge.faultOf(group)
                         .or(() -> Optional.of(group.failure())
                                 .filter(earlier -> earlier.timeNanos() != 0)
-                                .map(earlier -> Fault.of(group.key(), earlier)))
+                                .map(earlier -> FailureCause.of(group.key(), earlier)))
                         .map(GroupRow.Failure::of),
                 judge.missedRunOf(group),
                 Stream.of(TimeFamilies.PUSH_TIME, TimeFamilies.FAILURE_TIME)

@@ -5,15 +5,15 @@ import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobSearch;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,8 +57,8 @@ public record GroupsPage(
      */
     public static GroupsPage of(
             GroupFilter filter, GroupQuery query, PageData data, boolean adminApi, Permissions user, NameRules names)
-            throws TooMuchToMatchException, InvalidParameterException {
-        Groups view = data.groups();
+            throws SelectorTooExpensiveException, InvalidParameterException {
+        StateView view = data.groups();
         List<Group> matching = query.groups(view);
         Set<GroupingKey> failingKeys = data.judge().failingKeys();
         List<Group> failing = matching.stream()
@@ -87,7 +87,7 @@ public record GroupsPage(
                 view.byKey().size(),
                 view.pushedSeriesCount(),
                 adminApi || !query.search().amountsToWipe(matching, view),
-                matching.stream().allMatch(group -> user.may(Right.DELETE, group.key())));
+                matching.stream().allMatch(group -> user.may(Permission.DELETE, group.key())));
     }
 
     private static GroupPage page(List<Group> listed, GroupQuery query) throws InvalidParameterException {
@@ -100,6 +100,6 @@ public record GroupsPage(
 
     /** The request that deletes all groups found, without their expected number. */
     public String deleting() {
-        return Links.to("api/v2/groups", Search.PARAMETER, filter.search(), "all", "true");
+        return Links.to("api/v2/groups", SearchQuery.PARAMETER, filter.search(), "all", "true");
     }
 }

@@ -1,12 +1,12 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.query.GroupPath;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public record JobPage(
             String own = JobRow.ownLabels(check.address(), shared);
             String labels = own.isEmpty() ? JobRow.ownLabels(check.address(), List.of()) : own;
             return labels.isEmpty()
-                    ? "job=" + Format.label(check.address().job(), GroupsPage.VALUE_LENGTH_MAX)
+                    ? "job=" + DisplayFormat.label(check.address().job(), GroupsPage.VALUE_LENGTH_MAX)
                     : labels;
         }
 
@@ -65,8 +65,8 @@ public record JobPage(
             return Links.to("api/v2/jobs/retire", "job", check.address().job(), "check", id());
         }
 
-        public Strip strip() {
-            return new Strip(check.runs());
+        public TimelineView strip() {
+            return new TimelineView(check.runs());
         }
 
         public boolean hasProblem() {
@@ -78,7 +78,7 @@ public record JobPage(
          *
          * @param parameter encoded for a query; it may be empty
          */
-        public Optional<String> pingLine(Frame frame, String parameter) {
+        public Optional<String> pingLine(PageLayout frame, String parameter) {
             // A rule may match the labels that it leaves out of the address.
             boolean isOfPing = check.description()
                     .flatMap(known -> known.settings().runLabels())
@@ -127,7 +127,7 @@ public record JobPage(
      * @param check the id of the chosen check. A link to one that has been retired still shows its job
      */
     public static Optional<JobPage> of(
-            String name, String check, long offset, PageData data, Frame frame, NameRules names) {
+            String name, String check, long offset, PageData data, PageLayout frame, NameRules names) {
         List<GroupingKey> addresses = new ArrayList<>();
         Optional<Job> found = data.judge().page(name, (position, address) -> {
             addresses.add(address);
@@ -174,8 +174,8 @@ public record JobPage(
                         .toList();
     }
 
-    private static boolean mayDeleteAll(Job job, PageData data, Frame frame) {
-        return frame.user().mayAll(Right.DELETE)
+    private static boolean mayDeleteAll(Job job, PageData data, PageLayout frame) {
+        return frame.user().mayAll(Permission.DELETE)
                 || (job.checks().stream().map(Job.CheckState::lastGroup).allMatch(frame::mayDelete)
                         && data.judge().keysOf(job.name(), Optional.empty()).stream()
                                 .allMatch(frame::mayDelete));
@@ -205,22 +205,22 @@ public record JobPage(
         return Links.to("api/v2/jobs/retire", "job", row.job().name());
     }
 
-    public List<Strip.LogRow> log() {
+    public List<TimelineView.LogRow> log() {
         return strip().log(chosen.map(each -> each.check.reports()).orElseGet(row.job()::reports));
     }
 
-    public Strip strip() {
+    public TimelineView strip() {
         return chosen.map(CheckRow::strip).orElseGet(row::strip);
     }
 
     /** The output of the last failure, if its run is too old for the table. */
-    public Optional<Fault> olderOutput() {
+    public Optional<FailureCause> olderOutput() {
         return row.job()
                 .lastOutput()
                 .filter(fault -> chosen.isEmpty()
                         && !subject().flatMap(each -> each.check.failure()).equals(Optional.of(fault))
                         && log().stream()
-                                .map(Strip.LogRow::run)
+                                .map(TimelineView.LogRow::run)
                                 .noneMatch(run -> run.output().equals(fault.output())));
     }
 

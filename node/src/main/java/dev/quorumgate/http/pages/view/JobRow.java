@@ -1,17 +1,17 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.common.text.Quantities;
-import dev.quorumgate.gateway.jobs.model.Fault;
+import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
-import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.select.Matching;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.select.SelectorMatcher;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,14 +49,14 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                     .filter(known -> known.schedule().isRegular()
                             && now.isAfter(known.due().expectedAt()))
                     .isPresent();
-            Optional<Due> awaited =
+            Optional<DueTime> awaited =
                     expectation.filter(known -> !known.isExplained()).map(Job.Expectation::due);
             boolean isMissed = awaited.filter(due -> due.isOverdue(now)).isPresent();
             boolean isLate = isPast && awaited.isPresent() && !isMissed && runningSince.isEmpty();
             return new NextRun(expectation, state, isPast, isLate, isMissed, runningSince.isPresent());
         }
 
-        public Due due() {
+        public DueTime due() {
             return expectation.orElseThrow().due();
         }
 
@@ -151,9 +151,9 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     }
 
     /** A job without stored groups is known from a refused push, a rule, or groups that are gone. */
-    private static Stream<GroupingKey> sampleKeys(Job job, Groups view) {
+    private static Stream<GroupingKey> sampleKeys(Job job, StateView view) {
         List<GroupingKey> keys = new ArrayList<>();
-        job.failure().map(Fault::key).ifPresent(keys::add);
+        job.failure().map(FailureCause::key).ifPresent(keys::add);
         (job.groups() > 0 ? view.byKey() : view.history().gone().byKey())
                 .visitFrom(
                         GroupingKey.ofJob(job.name()),
@@ -168,7 +168,7 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     /** The label of a rule wins, as in an alert. */
     private static String teamOf(GroupingKey key, Rules rules) {
         return Stream.concat(
-                        rules.first(key, Rule::labels, Matching.DIRECT).orElse(List.of()).stream(),
+                        rules.first(key, Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()).stream(),
                         key.labels().stream())
                 .filter(label -> label.name().equals("team"))
                 .map(Label::value)
@@ -177,7 +177,7 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     }
 
     public String teamsText() {
-        return Format.label(String.join(", ", teams), GroupsPage.VALUE_LENGTH_MAX);
+        return DisplayFormat.label(String.join(", ", teams), GroupsPage.VALUE_LENGTH_MAX);
     }
 
     /** Stable for the same job, and valid as an HTML attribute. */
@@ -186,11 +186,11 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     }
 
     public String name() {
-        return Format.label(job.name(), GroupsPage.VALUE_LENGTH_MAX);
+        return DisplayFormat.label(job.name(), GroupsPage.VALUE_LENGTH_MAX);
     }
 
-    public Strip strip() {
-        return new Strip(job.runs());
+    public TimelineView strip() {
+        return new TimelineView(job.runs());
     }
 
     public boolean hasNeverRun() {
@@ -201,7 +201,7 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
 
     /** The labels that distinguish a group or a check from the others of its job, without those that are shown elsewhere. */
     public static String ownLabels(GroupingKey key, List<Label> known) {
-        return Format.label(
+        return DisplayFormat.label(
                 GroupRow.firstLabels(key).stream()
                         .skip(1)
                         .filter(label -> !known.contains(label))
@@ -230,6 +230,6 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     /** A nightly job pauses for 24 h, even if that was a second less. */
     private static String rounded(long seconds) {
         long unit = seconds >= 2 * DAY ? DAY : seconds >= 2 * HOUR ? HOUR : seconds >= 2 * MINUTE ? MINUTE : 1;
-        return Format.span((seconds + unit / 2) / unit * unit);
+        return DisplayFormat.span((seconds + unit / 2) / unit * unit);
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -24,7 +24,7 @@ public final class Links {
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         for (int i = 0; i < parameters.length; i += 2) {
             if (!parameters[i + 1].isEmpty()) {
-                query.add(parameters[i] + "=" + GroupAddress.encoded(parameters[i + 1]));
+                query.add(parameters[i] + "=" + GroupLinks.encoded(parameters[i + 1]));
             }
         }
         return path + query;
@@ -35,7 +35,7 @@ public final class Links {
         if (label.value().length() > GroupsPage.VALUE_LENGTH_MAX) {
             return null;
         }
-        String term = Search.term(label);
+        String term = SearchQuery.term(label);
         if (search.length() > KEPT_SEARCH_LENGTH_MAX) {
             return to(list, "q", term);
         }
@@ -54,14 +54,14 @@ public final class Links {
     }
 
     static String selector(String metric, List<Label> labels) {
-        String start = NameRules.LEGACY.allowsLabel(metric) ? metric + "{" : "{__name__=" + Search.quoted(metric) + ",";
+        String start = NameRules.LEGACY.allowsLabel(metric) ? metric + "{" : "{__name__=" + SearchQuery.quoted(metric) + ",";
         return labels.stream()
-                .map(label -> Search.labelName(label.name()) + "=" + Search.quoted(label.value()))
+                .map(label -> SearchQuery.labelName(label.name()) + "=" + SearchQuery.quoted(label.value()))
                 .collect(Collectors.joining(",", start, "}"));
     }
 
     /** Returns the search for the groups of a job. */
     public static String jobTerm(String job) {
-        return Search.term(new Label(GroupingKey.JOB, job));
+        return SearchQuery.term(new Label(GroupingKey.JOB, job));
     }
 }

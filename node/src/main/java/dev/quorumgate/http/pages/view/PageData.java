@@ -2,9 +2,9 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.RefusedPush;
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.List;
 
@@ -14,8 +14,8 @@ import java.util.List;
  * @param members the reports of the members
  * @param refused the refused pushes in these reports, the latest first
  */
-public record PageData(Groups groups, ClusterView members, List<RefusedPush> refused, JobJudge judge, Instant now) {
-    public static PageData of(Groups groups, ClusterView members, Permissions user, Instant now) {
-        return new PageData(groups, members, members.refusedPushes(), new JobJudge(groups, user, now), now);
+public record PageData(StateView groups, ClusterView members, List<RefusedPush> refused, JobEvaluator judge, Instant now) {
+    public static PageData of(StateView groups, ClusterView members, Permissions user, Instant now) {
+        return new PageData(groups, members, members.refusedPushes(), new JobEvaluator(groups, user, now), now);
     }
 }

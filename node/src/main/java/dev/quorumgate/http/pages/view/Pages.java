@@ -33,61 +33,61 @@ public final class Pages {
      *
      * @param telemetryPath of the scrape, with its leading slash
      */
-    public static byte[] jobs(Frame frame, JobsPage page, String telemetryPath) {
+    public static byte[] jobs(PageLayout frame, JobsPage page, String telemetryPath) {
         return rendered(out -> JtejobsGenerated.render(out, null, frame, page, telemetryPath));
     }
 
-    public static byte[] job(Frame frame, JobPage page) {
+    public static byte[] job(PageLayout frame, JobPage page) {
         return rendered(out -> JtejobGenerated.render(out, null, frame, page));
     }
 
     /** Says where a job may have gone. */
-    public static byte[] noJob(Frame frame, String name) {
+    public static byte[] noJob(PageLayout frame, String name) {
         return rendered(out -> JtenojobGenerated.render(out, null, frame, name));
     }
 
     /** Like {@link #jobs}, for groups. */
-    public static byte[] groups(Frame frame, GroupsPage page, String telemetryPath) {
+    public static byte[] groups(PageLayout frame, GroupsPage page, String telemetryPath) {
         return rendered(out -> JtegroupsGenerated.render(out, null, frame, page, telemetryPath));
     }
 
     /** The details of one group. */
-    public static byte[] group(Frame frame, PageData data, Group group, NameRules names) {
+    public static byte[] group(PageLayout frame, PageData data, Group group, NameRules names) {
         GroupView opened = GroupView.of(data.groups(), group, data.judge(), names);
         return rendered(out -> JtegroupGenerated.render(out, null, frame, opened));
     }
 
-    public static byte[] refused(Frame frame, RefusedPage page) {
+    public static byte[] refused(PageLayout frame, RefusedPage page) {
         return rendered(out -> JterefusedGenerated.render(out, null, frame, page));
     }
 
-    public static byte[] trash(Frame frame, TrashPage page) {
+    public static byte[] trash(PageLayout frame, TrashPage page) {
         return rendered(out -> JtetrashGenerated.render(out, null, frame, page));
     }
 
     /** Takes the place of any list whose search or parameters are invalid. */
-    public static byte[] invalid(Frame frame, String search, String mistake) {
+    public static byte[] invalid(PageLayout frame, String search, String mistake) {
         return rendered(out -> JteinvalidGenerated.render(out, null, frame, search, mistake));
     }
 
-    public static byte[] rules(Frame frame, RulesPage page) {
+    public static byte[] rules(PageLayout frame, RulesPage page) {
         return rendered(out -> JterulesGenerated.render(out, null, frame, page));
     }
 
-    public static byte[] manual(Frame frame, ManualPage page) {
+    public static byte[] manual(PageLayout frame, ManualPage page) {
         return rendered(out -> JtemanualGenerated.render(out, null, frame, page));
     }
 
-    public static byte[] cluster(Frame frame, ClusterPage page) {
+    public static byte[] cluster(PageLayout frame, ClusterPage page) {
         return rendered(out -> JteclusterGenerated.render(out, null, frame, page));
     }
 
-    public static byte[] status(Frame frame, StatusPage page) {
+    public static byte[] status(PageLayout frame, StatusPage page) {
         return rendered(out -> JtestatusGenerated.render(out, null, frame, page));
     }
 
     /** Explains why the page does not exist. */
-    public static byte[] failure(Frame frame, String title, String text) {
+    public static byte[] failure(PageLayout frame, String title, String text) {
         return rendered(out -> JtefailureGenerated.render(out, null, frame, title, text));
     }
 

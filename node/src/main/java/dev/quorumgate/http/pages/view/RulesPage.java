@@ -1,14 +1,14 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,23 +38,23 @@ public record RulesPage(List<Row> rows, boolean isComplete) {
         }
     }
 
-    public static RulesPage of(Groups view, Permissions user) throws TooMuchToMatchException {
+    public static RulesPage of(StateView view, Permissions user) throws SelectorTooExpensiveException {
         List<Row> rows = new ArrayList<>();
         List<Rule> rules = view.rules().document().list();
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
-            int groups = new Search(rule.selector(), List.of()).groups(view).size();
+            int groups = new SearchQuery(rule.selector(), List.of()).groups(view).size();
             ActiveRules.Usage used = view.rules().usage().get(i);
             List<Limit> limits = Stream.of(
                             new Limit("groups", used.groups(), rule.limits().groups()),
                             new Limit("series", used.series(), rule.limits().series()))
                     .filter(limit -> limit.max != StoreLimits.NONE)
                     .toList();
-            if (groups > 0 || user.mayAll(Right.SCRAPE)) {
+            if (groups > 0 || user.mayAll(Permission.SCRAPE)) {
                 rows.add(new Row(
                         i + 1, rule.selector().toString(), RuleKey.describe(rule, any -> true), groups, limits));
             }
         }
-        return new RulesPage(rows, user.mayAll(Right.SCRAPE));
+        return new RulesPage(rows, user.mayAll(Permission.SCRAPE));
     }
 }

@@ -54,7 +54,7 @@ public record SeriesView(
     }
 
     private static SeriesView plain(List<Label> labels, double value) {
-        return new SeriesView(labels, value, Format.value(value), Numbers.format(value), Optional.empty());
+        return new SeriesView(labels, value, DisplayFormat.value(value), Numbers.format(value), Optional.empty());
     }
 
     /** A hash of the labels, which distinguishes it from other series of its family. */

@@ -2,7 +2,7 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public record StatusPage(
             Map<String, String> build,
             SortedMap<String, String> flags,
             Instant startedAt,
-            Groups latest,
+            StateView latest,
             String clusterId,
             NodeReport node,
             Optional<ReplicationStatistics> statistics,
@@ -60,22 +60,22 @@ public record StatusPage(
                         new Link("api/v2/jobs", "/api/v2/jobs", "Jobs as JSON")));
     }
 
-    private static List<Fact> storage(Groups latest, SortedMap<String, String> flags, NodeReport node) {
+    private static List<Fact> storage(StateView latest, SortedMap<String, String> flags, NodeReport node) {
         List<Fact> facts = new ArrayList<>();
-        facts.add(new Fact("Groups", Format.count(latest.byKey().size())));
-        facts.add(new Fact("Series", Format.count(latest.pushedSeriesCount())));
-        facts.add(new Fact("Metric names", Format.count(latest.byName().size())));
-        facts.add(new Fact("Conflicting metrics not exposed", Format.count(latest.withheldCount())));
-        facts.add(new Fact("Data size", Format.bytes(node.message().getStoreBytes())));
+        facts.add(new Fact("Groups", DisplayFormat.count(latest.byKey().size())));
+        facts.add(new Fact("Series", DisplayFormat.count(latest.pushedSeriesCount())));
+        facts.add(new Fact("Metric names", DisplayFormat.count(latest.byName().size())));
+        facts.add(new Fact("Conflicting metrics not exposed", DisplayFormat.count(latest.withheldCount())));
+        facts.add(new Fact("Data size", DisplayFormat.bytes(node.message().getStoreBytes())));
         facts.add(new Fact(
-                "Log since the latest snapshot", Format.bytes(node.message().getLogBytes())));
-        facts.add(new Fact("Trash size", Format.bytes(latest.history().trash().bytes())));
+                "Log since the latest snapshot", DisplayFormat.bytes(node.message().getLogBytes())));
+        facts.add(new Fact("Trash size", DisplayFormat.bytes(latest.history().trash().bytes())));
         NodeReport.Disk disk = node.disk();
         if (disk.freeBytes() >= 0) {
             facts.add(new Fact(
                     "Disk free",
-                    Format.bytes(disk.freeBytes()) + " of " + Format.bytes(disk.totalBytes())
-                            + " (pushes are rejected below " + Format.bytes(disk.reserveBytes()) + ")"));
+                    DisplayFormat.bytes(disk.freeBytes()) + " of " + DisplayFormat.bytes(disk.totalBytes())
+                            + " (pushes are rejected below " + DisplayFormat.bytes(disk.reserveBytes()) + ")"));
         }
         String folder = flags.get("storage.path");
         if (folder != null) {
@@ -84,45 +84,45 @@ public record StatusPage(
         Runtime runtime = Runtime.getRuntime();
         facts.add(new Fact(
                 "Heap",
-                Format.bytes(runtime.totalMemory() - runtime.freeMemory()) + " used, "
-                        + Format.bytes(runtime.maxMemory()) + " at most"));
+                DisplayFormat.bytes(runtime.totalMemory() - runtime.freeMemory()) + " used, "
+                        + DisplayFormat.bytes(runtime.maxMemory()) + " at most"));
         return facts;
     }
 
     private static List<Fact> raft(String clusterId, NodeReport node, Optional<ReplicationStatistics> statistics) {
         List<Fact> facts = new ArrayList<>();
-        facts.add(new Fact("Role", Format.role(node.role()) + (node.drained() ? ", drained" : "")));
+        facts.add(new Fact("Role", DisplayFormat.role(node.role()) + (node.drained() ? ", drained" : "")));
         facts.add(
                 new Fact("Ready", node.unreadyBecause().map(why -> "no: " + why).orElse("yes")));
         facts.add(new Fact("Leader", node.leader().map(NodeId::name).orElse("none known")));
         facts.add(new Fact(
                 "Members",
-                Format.count(node.message().getVotersCount(), "voting member") + ", "
+                DisplayFormat.count(node.message().getVotersCount(), "voting member") + ", "
                         + node.message().getNonVotersCount() + " non-voting"));
-        facts.add(new Fact("Term", Format.count(node.term())));
+        facts.add(new Fact("Term", DisplayFormat.count(node.term())));
         facts.add(new Fact("Commit index", index(node.commitIndex())));
         facts.add(new Fact("Applied index", index(node.appliedIndex())));
         facts.add(new Fact("Snapshot index", index(node.message().getSnapshotIndex())));
         facts.add(new Fact("Cluster ID", clusterId.isEmpty() ? "unknown" : clusterId));
         facts.add(new Fact("Peer ID", node.self().id().toString()));
         statistics.ifPresent(it -> {
-            facts.add(new Fact("Elections since startup", Format.count(it.elections())));
+            facts.add(new Fact("Elections since startup", DisplayFormat.count(it.elections())));
             facts.add(new Fact(
                     "Entries committed as the leader",
-                    Format.count(it.commits())
+                    DisplayFormat.count(it.commits())
                             + (it.commits() == 0
                                     ? ""
-                                    : ", " + Format.latency(meanOf(it.commitTime(), it.commits())) + " each")));
+                                    : ", " + DisplayFormat.latency(meanOf(it.commitTime(), it.commits())) + " each")));
             facts.add(new Fact(
                     "Log writes synced to disk",
-                    Format.count(it.logSyncs()) + ", median " + Format.latency(it.logSyncMedian()) + ", p99 "
-                            + Format.latency(it.logSyncP99())));
+                    DisplayFormat.count(it.logSyncs()) + ", median " + DisplayFormat.latency(it.logSyncMedian()) + ", p99 "
+                            + DisplayFormat.latency(it.logSyncP99())));
         });
         return facts;
     }
 
     private static String index(long index) {
-        return index < 0 ? "none yet" : Format.count(index);
+        return index < 0 ? "none yet" : DisplayFormat.count(index);
     }
 
     private static Duration meanOf(Duration all, long count) {

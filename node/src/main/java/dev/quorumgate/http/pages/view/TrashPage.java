@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.query.JumpingTotals;
-import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.RestoreSpikeCheck;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -28,7 +28,7 @@ public record TrashPage(
         long groups,
         long series,
         boolean mayRestoreAll,
-        JumpingTotals jumps) {
+        RestoreSpikeCheck jumps) {
     private static final int NAMED_MAX = 2;
 
     /**
@@ -48,7 +48,7 @@ public record TrashPage(
         static Row of(TrashQuery.Deletion deletion, Predicate<GroupingKey> mayRestore) {
             return new Row(
                     deletion.id(),
-                    Format.instant(deletion.timeNanos()),
+                    DisplayFormat.instant(deletion.timeNanos()),
                     deletion.groups().size(),
                     deletion.groups().stream()
                             .limit(NAMED_MAX)
@@ -62,7 +62,7 @@ public record TrashPage(
         static Row of(TrashQuery.SeriesDeletion deletion, Predicate<GroupingKey> mayRestore) {
             return new Row(
                     deletion.id(),
-                    Format.instant(deletion.timeNanos()),
+                    DisplayFormat.instant(deletion.timeNanos()),
                     1,
                     List.of(GroupRow.firstLabels(deletion.group())),
                     deletion.series(),
@@ -73,7 +73,7 @@ public record TrashPage(
         public String metricNames() {
             return metrics.stream()
                             .limit(NAMED_MAX)
-                            .map(name -> Format.label(name, 80))
+                            .map(name -> DisplayFormat.label(name, 80))
                             .collect(Collectors.joining(", "))
                     + (metrics.size() > NAMED_MAX ? " and others" : "");
         }
@@ -101,7 +101,7 @@ public record TrashPage(
     public String restoring(String id) {
         return Links.to(
                 "api/v2/trash/restore",
-                Search.PARAMETER,
+                SearchQuery.PARAMETER,
                 search,
                 TrashQuery.DELETION,
                 id,

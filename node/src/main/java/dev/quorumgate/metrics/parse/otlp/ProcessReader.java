@@ -6,7 +6,7 @@ import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.metrics.model.PointPlace;
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.Warning;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import java.util.EnumSet;
@@ -81,7 +81,7 @@ final class ProcessReader {
     }
 
     /** @param isSinceStart whether the value is cumulative, which that of an up-down counter is too */
-    void add(PointPlace place, Temporality temporality, boolean isSinceStart) {
+    void add(DataPointKey place, Temporality temporality, boolean isSinceStart) {
         long start = place.startNanos();
         time = Math.max(time, place.timeNanos());
         hasCumulativeSums |= temporality == Temporality.CUMULATIVE;

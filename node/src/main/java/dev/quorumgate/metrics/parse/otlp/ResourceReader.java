@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.PointPlace;
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
@@ -166,7 +166,7 @@ final class ResourceReader {
 
         return new ExportedFamily.Point(
                 new PushedMetric(labels, value, Optional.empty(), true),
-                new PointPlace(series, Math.max(0, point.startNanos), point.timeNanos));
+                new DataPointKey(series, Math.max(0, point.startNanos), point.timeNanos));
     }
 
     private static FamilyMetadata metadataOf(Metric metric) {

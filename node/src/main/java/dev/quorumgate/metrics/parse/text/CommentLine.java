@@ -71,7 +71,7 @@ public final class CommentLine {
             throw scanner.error(
                     "invalid comment ",
                     keyword,
-                    LookAlikes.in(String.valueOf(keyword.text())).orElse(""));
+                    ConfusableCharacters.in(String.valueOf(keyword.text())).orElse(""));
         }
     }
 

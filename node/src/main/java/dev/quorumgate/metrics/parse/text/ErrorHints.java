@@ -53,7 +53,7 @@ public final class ErrorHints {
         if (token.endsWith("\\n")) {
             return WRITTEN_LINE_FEED;
         }
-        Optional<String> ofCharacters = aboutSeparators(token).or(() -> LookAlikes.in(token));
+        Optional<String> ofCharacters = aboutSeparators(token).or(() -> ConfusableCharacters.in(token));
         if (ofCharacters.isPresent()) {
             return ofCharacters.get();
         }

@@ -280,8 +280,8 @@ public final class TextScanner {
     private MalformedPushException errorAt(int place, String message, String advice) {
         return new MalformedPushException(
                 "text format parsing error in line " + line + ": " + message,
-                Excerpt.of(body, end, line, Math.min(place, end)),
-                LookAlikes.at(body, place, contentEnd).orElse(isInQuotes() ? ErrorHints.QUOTED_LINE : advice));
+                ErrorExcerpt.of(body, end, line, Math.min(place, end)),
+                ConfusableCharacters.at(body, place, contentEnd).orElse(isInQuotes() ? ErrorHints.QUOTED_LINE : advice));
     }
 
     /** Whether a byte has no meaning at the end of a line. */

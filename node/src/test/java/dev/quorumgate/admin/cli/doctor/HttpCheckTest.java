@@ -28,7 +28,7 @@ class HttpCheckTest {
         server.start();
         Findings findings = new Findings();
         try {
-            new HttpCheck(List.of(), "", new SilentMembers(StatusReply.getDefaultInstance()), findings)
+            new HttpCheck(List.of(), "", new UnreachableMemberFindings(StatusReply.getDefaultInstance()), findings)
                     .run("http://127.0.0.1:" + server.getAddress().getPort(), Duration.ofSeconds(30));
         } finally {
             server.stop(0);

@@ -63,7 +63,7 @@ class NodeCheckTest {
         reply.getReachBuilder(0).setProblem(problem).setUnresolved(isUnresolved);
         Findings findings = new Findings();
 
-        NodeCheck.run(reply.build(), NOW, new SilentMembers(StatusReply.getDefaultInstance()), findings);
+        NodeCheck.run(reply.build(), NOW, new UnreachableMemberFindings(StatusReply.getDefaultInstance()), findings);
 
         assertThat(findings.all()).anyMatch(each -> each.advice().startsWith(advice));
     }
@@ -92,7 +92,7 @@ class NodeCheckTest {
 
     private static List<String> check(DiagnoseReply.Builder reply) {
         Findings findings = new Findings();
-        NodeCheck.run(reply.build(), NOW, new SilentMembers(StatusReply.getDefaultInstance()), findings);
+        NodeCheck.run(reply.build(), NOW, new UnreachableMemberFindings(StatusReply.getDefaultInstance()), findings);
         findings.all().stream()
                 .filter(each -> each.level() != Level.OK)
                 .forEach(each -> assertThat(each.advice()).as(each.what()).isNotEmpty());

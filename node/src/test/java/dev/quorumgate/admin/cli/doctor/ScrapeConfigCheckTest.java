@@ -125,8 +125,8 @@ class ScrapeConfigCheckTest {
             basic_auth: {username_file: user, password: secret}         | 1 | OK
             """)
     void findsJobsThatTheNodesRefuse(String setting, int count, String finding) throws Exception {
-        ScrapeAccess access =
-                new ScrapeAccess(false, Set.of("prometheus", "batch", "etl", "ops"), RulesParser.parse(ACCESS));
+        ScrapeAuthCheck access =
+                new ScrapeAuthCheck(false, Set.of("prometheus", "batch", "etl", "ops"), RulesParser.parse(ACCESS));
 
         assertThat(check(withEachJob(setting), THREE, access))
                 .hasSize(count)
@@ -135,7 +135,7 @@ class ScrapeConfigCheckTest {
 
     @Test
     void withoutPasswordsOnlyACertificateNamesTheUser() throws Exception {
-        ScrapeAccess access = new ScrapeAccess(false, Set.of(), RulesParser.parse(ACCESS));
+        ScrapeAuthCheck access = new ScrapeAuthCheck(false, Set.of(), RulesParser.parse(ACCESS));
 
         assertThat(check(withEachJob("basic_auth: {username: prometheus, password: secret}"), THREE, access))
                 .hasSize(2)
@@ -146,7 +146,7 @@ class ScrapeConfigCheckTest {
 
     @Test
     void findsAJobWithoutTheTlsOfTheNodes() {
-        ScrapeAccess access = new ScrapeAccess(true, Set.of(), Rules.NONE);
+        ScrapeAuthCheck access = new ScrapeAuthCheck(true, Set.of(), Rules.NONE);
 
         assertThat(check(AS_ADVISED, THREE, access)).containsExactly("ERROR: the nodes use TLS, and the job does not");
         assertThat(check(withEachJob("scheme: https"), THREE, access)).containsExactly("OK: no common error found");
@@ -157,10 +157,10 @@ class ScrapeConfigCheckTest {
     }
 
     private static List<String> check(String text, ScrapeConfigCheck.Cluster cluster) {
-        return check(text, cluster, ScrapeAccess.OPEN);
+        return check(text, cluster, ScrapeAuthCheck.OPEN);
     }
 
-    private static List<String> check(String text, ScrapeConfigCheck.Cluster cluster, ScrapeAccess access) {
+    private static List<String> check(String text, ScrapeConfigCheck.Cluster cluster, ScrapeAuthCheck access) {
         Findings findings = new Findings();
         ScrapeConfigCheck.run(text, cluster, access, findings);
         findings.all().stream()

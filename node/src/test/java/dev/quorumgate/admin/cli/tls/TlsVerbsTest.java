@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.common.tls.PeerTrust;
+import dev.quorumgate.common.tls.PeerTrustManager;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
 import dev.quorumgate.common.tls.TestAuthority;
@@ -66,7 +66,7 @@ class TlsVerbsTest {
         X509Certificate[] alice = {certificate("alice")};
 
         try (ReloadingTls node = ReloadingTls.open(files("host1"))) {
-            PeerTrust members = node.managers().trust();
+            PeerTrustManager members = node.managers().trust();
             members.withOperators().checkClientTrusted(alice, "EC");
             assertThatThrownBy(() -> members.checkClientTrusted(alice, "EC")).hasMessageContaining("serverAuth");
         }
@@ -133,7 +133,7 @@ class TlsVerbsTest {
         assertThat(tls(ExitCode.DONE, "node", "host1", "--days=500")).contains("in 399d", "renew --authority");
 
         folder = temp.resolve("expired");
-        Authority.create(folder, Instant.now().minusSeconds(60));
+        CertificateAuthority.create(folder, Instant.now().minusSeconds(60));
         assertThat(tls(ExitCode.REFUSED, "node", "host1")).contains("the CA expired");
         tls(ExitCode.DONE, "renew", "--authority");
         assertThat(tls(ExitCode.DONE, "node", "host1")).contains("in 364d");

@@ -9,7 +9,7 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RefusedException;
-import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.MemberProgress;
@@ -72,7 +72,7 @@ class ReplaceCallTest {
         membership.waits(new Member(NodeId.of("n2~00000002"), closed, closed));
 
         assertThatThrownBy(() -> replace("n2", address("n2", closed, closed)))
-                .isInstanceOf(SilentMemberException.class)
+                .isInstanceOf(MemberUnreachableException.class)
                 .hasMessageStartingWith("the leader cannot reach n2 at " + closed)
                 .hasMessageEndingWith("nothing was changed");
     }
@@ -102,8 +102,8 @@ class ReplaceCallTest {
                 .setLeaving(leaving)
                 .setComing(coming)
                 .build();
-        StartCommand start = new StartCommand(new Member("n1", "host1", 9191, 9192), List.of());
-        ReplaceCall call = new ReplaceCall(cluster, membership, new NewNodes(membership, start, node -> ""));
+        JoinCommandLine start = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
+        ReplaceCall call = new ReplaceCall(cluster, membership, new JoiningNodeFinder(membership, start, node -> ""));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock).call(() -> {
             call.replace(request, CallDeadline.ofCall(), new FlowControlledStream<>(answers));
             return null;

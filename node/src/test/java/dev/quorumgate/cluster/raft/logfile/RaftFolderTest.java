@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.raft.logfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ class RaftFolderTest {
         folder.prepare();
 
         assertThat(folder.missing(true)).isEmpty();
-        assertThat(OfflineRaft.in(storage, CLUSTER).term()).hasValue(0);
+        assertThat(OfflineRaftStorage.in(storage, CLUSTER).term()).hasValue(0);
     }
 
     @Test
@@ -69,7 +69,7 @@ class RaftFolderTest {
     @Test
     void detectsAMissingLog() throws IOException {
         folder.prepare();
-        new AppliedMark(group()).entryApplied(1);
+        new AppliedIndexFile(group()).entryApplied(1);
 
         assertThat(folder.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' with the log");
     }
@@ -78,7 +78,7 @@ class RaftFolderTest {
     @Test
     void allowsAnEmptyLogAfterASnapshotFromTheLeader() throws IOException {
         folder.prepare();
-        new AppliedMark(group()).entryApplied(1);
+        new AppliedIndexFile(group()).entryApplied(1);
         Path snapshot = Files.createDirectories(group().resolve("sm/snapshot.1_20"));
         Files.createFile(snapshot.resolve("CURRENT"));
         assertThat(folder.missing(true)).isPresent();
@@ -93,9 +93,9 @@ class RaftFolderTest {
     void allowsAnInterruptedFirstSnapshot() throws IOException {
         folder.prepare();
         Path snapshots = Files.createDirectories(group().resolve("sm"));
-        SnapshotSeed.writeConfiguration(
+        RaftStorageInitializer.writeConfiguration(
                 group().resolve("current/raft-meta.conf"),
-                new Members(List.of(new Member("n1", "127.0.0.1", 1, 2))),
+                new InitialMembers(List.of(new Member("n1", "127.0.0.1", 1, 2))),
                 1,
                 20);
 

@@ -8,12 +8,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import dev.quorumgate.FreePorts;
-import dev.quorumgate.cluster.model.ChangeUnderWayException;
-import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ChangeInProgressException;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.raft.LocalCluster;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.TestSettings;
@@ -187,12 +187,12 @@ class RatisMembershipTest {
     void resumesReplicationAfterAnUnreachableMemberWasNotAdded() throws Exception {
         Member fourth = cluster.newcomer("n4");
         cluster.change(cluster.members().adding(fourth));
-        Configuration before = cluster.members();
+        ClusterConfiguration before = cluster.members();
         Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
 
         assertThatThrownBy(() -> cluster.change(before.adding(unreachable)))
                 .cause()
-                .isInstanceOf(SilentMemberException.class)
+                .isInstanceOf(MemberUnreachableException.class)
                 .hasMessageContaining("can the leader reach n9 at " + unreachable.raftAddress());
 
         assertThat(cluster.members().all()).isEqualTo(before.all());
@@ -204,7 +204,7 @@ class RatisMembershipTest {
     @Tag("long")
     @Test
     void endsAChangeWhoseNewMemberGetsNoEntries() throws Exception {
-        Configuration before = cluster.members();
+        ClusterConfiguration before = cluster.members();
         Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
         CompletableFuture<Long> changed =
                 cluster.node(cluster.leader()).change(before, before.adding(unreachable), "test", progress -> {});
@@ -260,14 +260,14 @@ class RatisMembershipTest {
 
     @Test
     void appliesOneChangeAtATime() throws Exception {
-        Configuration before = cluster.members();
+        ClusterConfiguration before = cluster.members();
         Member fourth = cluster.newcomer("n4");
         cluster.change(before.adding(fourth));
 
         assertThatThrownBy(() -> resultOf(cluster.node(cluster.leader())
                         .change(before, before.adding(cluster.newcomer("n5")), "test", progress -> {})))
                 .cause()
-                .isInstanceOf(ChangeUnderWayException.class);
+                .isInstanceOf(ChangeInProgressException.class);
         assertThat(cluster.members().nonVoters()).containsExactly(fourth);
     }
 
@@ -275,7 +275,7 @@ class RatisMembershipTest {
     @Test
     void refusesAChangeOfTwoVotersAtOnce() throws Exception {
         Member fourth = cluster.newcomer("n4");
-        Configuration before = cluster.members();
+        ClusterConfiguration before = cluster.members();
         Member follower = cluster.follower();
 
         assertThatThrownBy(() -> cluster.change(before.replacing(follower, fourth)))

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.TestNode;
-import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
 import dev.quorumgate.cluster.raft.logfile.RaftFolder;
 import dev.quorumgate.state.apply.TestPushes;
 import java.io.IOException;
@@ -76,7 +76,7 @@ class VoteFileTest {
 
         try (TestNode node = start()) {
             assertThat(node.read().byKey().size()).isEqualTo(1);
-            assertThat(storedTerm()).isGreaterThan(term + LostVote.SKIPPED_TERMS);
+            assertThat(storedTerm()).isGreaterThan(term + VoteFileRepair.SKIPPED_TERMS);
         }
     }
 
@@ -97,7 +97,7 @@ class VoteFileTest {
     }
 
     private long storedTerm() throws IOException {
-        return OfflineRaft.in(storage, CLUSTER.toString()).term().orElseThrow();
+        return OfflineRaftStorage.in(storage, CLUSTER.toString()).term().orElseThrow();
     }
 
     private Path current() {

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.cluster.log.AbandonedException;
+import dev.quorumgate.cluster.log.CommandAbandonedException;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
-import dev.quorumgate.cluster.log.TooLargeException;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
@@ -84,7 +84,7 @@ class BatcherTest {
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofSeconds(30),
-                Moment::now,
+                SuspendAwareInstant::now,
                 () -> Optional.of("claimed"),
                 sending(this::send));
 
@@ -99,7 +99,7 @@ class BatcherTest {
 
     @Test
     void sendsABatchAgainWhenItsAttemptIsOverdue() throws Exception {
-        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
+        AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
         AtomicInteger sweeps = new AtomicInteger();
         batcher.close();
         batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, new OnlySending() {
@@ -125,7 +125,7 @@ class BatcherTest {
         await().until(() -> sweeps.get() >= 2);
         assertThat(first.result()).isNotDone();
 
-        now.set(new Moment(0, RaftSettings.TRY_TIMEOUT.toMillis()));
+        now.set(new SuspendAwareInstant(0, RaftSettings.TRY_TIMEOUT.toMillis()));
 
         Sent second = next();
         second.accept();
@@ -214,7 +214,7 @@ class BatcherTest {
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofMillis(100),
-                Moment::now,
+                SuspendAwareInstant::now,
                 Optional::empty,
                 sending((proposal, timeout) ->
                         CompletableFuture.completedFuture(new ProposeResult.NotAppended("no leader"))));
@@ -228,7 +228,7 @@ class BatcherTest {
 
     @Test
     void failsFastWhenThereHasBeenNoLeaderForLong() {
-        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
+        AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
         AtomicInteger tries = new AtomicInteger();
         batcher.close();
         batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, new OnlySending() {
@@ -245,11 +245,11 @@ class BatcherTest {
         });
 
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
-        now.set(new Moment(0, 999));
+        now.set(new SuspendAwareInstant(0, 999));
         int before = tries.get();
         await().until(() -> tries.get() > before + 1);
         assertThat(outcome).isNotDone();
-        now.set(new Moment(0, 1000));
+        now.set(new SuspendAwareInstant(0, 1000));
 
         assertThatThrownBy(() -> outcome.get(60, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(NotAppendedException.class)
@@ -357,7 +357,7 @@ class BatcherTest {
         Sent next = next();
         next.accept();
 
-        assertThatThrownBy(abandoned::join).hasCauseInstanceOf(AbandonedException.class);
+        assertThatThrownBy(abandoned::join).hasCauseInstanceOf(CommandAbandonedException.class);
         assertThat(other.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         assertThat(commands(next)).containsExactly(delete("pipe"), delete("other"));
     }
@@ -370,7 +370,7 @@ class BatcherTest {
         isWanted.set(false);
         first.result.complete(new ProposeResult.NotAppended("no leader"));
 
-        assertThatThrownBy(abandoned::join).hasCauseInstanceOf(AbandonedException.class);
+        assertThatThrownBy(abandoned::join).hasCauseInstanceOf(CommandAbandonedException.class);
         assertGoesOnWithTheNext();
     }
 
@@ -417,7 +417,7 @@ class BatcherTest {
     @Test
     void dropsCommandsThatExpiredDuringAPause() throws Exception {
         batcher.close();
-        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
+        AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
         batcher =
                 new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, sending(this::send));
         CompletableFuture<Outcome> refused = batcher.append(delete("refused"));
@@ -426,7 +426,7 @@ class BatcherTest {
         Sent second = next();
 
         // The monotonic clock stands still with a suspended machine.
-        now.set(new Moment(0, 60_000));
+        now.set(new SuspendAwareInstant(0, 60_000));
         first.result.complete(new ProposeResult.NotAppended("no leader"));
         second.result.complete(new ProposeResult.Unknown("the leader went away"));
 
@@ -454,7 +454,7 @@ class BatcherTest {
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofSeconds(30),
-                Moment::now,
+                SuspendAwareInstant::now,
                 Optional::empty,
                 sending((proposal, timeout) -> {
                     if (tries.incrementAndGet() <= 3) {
@@ -473,7 +473,7 @@ class BatcherTest {
         batcher = new Batcher(
                 1 << 20,
                 Duration.ofSeconds(30),
-                Moment::now,
+                SuspendAwareInstant::now,
                 Optional::empty,
                 sending((proposal, timeout) -> new CompletableFuture<>()));
         Command large = TestPushes.failure(TestPushes.key("a"), "x".repeat(1_000_000));
@@ -497,7 +497,7 @@ class BatcherTest {
     void refusesACommandThatExceedsTheLogsLimit() {
         Command large = TestPushes.failure(TestPushes.key("a"), "x".repeat(COMMAND_BYTES_MAX));
 
-        assertThatThrownBy(() -> batcher.append(large).join()).hasCauseInstanceOf(TooLargeException.class);
+        assertThatThrownBy(() -> batcher.append(large).join()).hasCauseInstanceOf(CommandTooLargeException.class);
         assertThat(sent).isEmpty();
     }
 
@@ -569,7 +569,7 @@ class BatcherTest {
 
     @Test
     void aCommandWaitsBeyondItsTimeoutWhileOthersAreStored() throws Exception {
-        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
+        AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
         batcher.close();
         batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, sending(this::send));
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
@@ -595,7 +595,7 @@ class BatcherTest {
         CompletableFuture<ProposeResult> attempt = new CompletableFuture<>();
         batcher.close();
         batcher =
-                new Batcher(COMMAND_BYTES_MAX, Duration.ofMillis(500), Moment::now, Optional::empty, new OnlySending() {
+                new Batcher(COMMAND_BYTES_MAX, Duration.ofMillis(500), SuspendAwareInstant::now, Optional::empty, new OnlySending() {
                     @Override
                     public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                         return attempt;
@@ -689,7 +689,7 @@ class BatcherTest {
     }
 
     private Batcher batcher(Duration timeout) {
-        return new Batcher(COMMAND_BYTES_MAX, timeout, Moment::now, Optional::empty, sending(this::send));
+        return new Batcher(COMMAND_BYTES_MAX, timeout, SuspendAwareInstant::now, Optional::empty, sending(this::send));
     }
 
     private CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.cluster.raft.apply.RecentResults;
+import dev.quorumgate.cluster.raft.apply.BatchResultCache;
 import dev.quorumgate.cluster.raft.base.LeaderLog;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.state.command.Command;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class EntryAppenderTest {
     private static final Outcome ONE = new Outcome.Accepted(1, Optional.empty());
     private static final Outcome TWO = new Outcome.Accepted(2, Optional.empty());
-    private final RecentResults results = new RecentResults(Duration.ofMinutes(1));
+    private final BatchResultCache results = new BatchResultCache(Duration.ofMinutes(1));
     private final List<Entry> log = new CopyOnWriteArrayList<>();
     private volatile long term = 1;
     private volatile boolean isShared = true;

@@ -2,14 +2,14 @@ package dev.quorumgate.http.pages.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +19,7 @@ class GroupRowTest {
     @Test
     void aPreviewHasTheMeanOfADistributionButNoChart() {
         GroupingKey key = TestPushes.key("a");
-        Groups view = TestReplica.viewWith(List.of(TestRules.put(key, """
+        StateView view = TestReplica.viewWith(List.of(TestRules.put(key, """
                 # TYPE h histogram
                 h_bucket{le="1"} 2
                 h_sum 20
@@ -29,7 +29,7 @@ class GroupRowTest {
                 s_sum 6
                 s_count 3
                 """)));
-        JobJudge judge = new JobJudge(view, Permissions.ALL, Instant.EPOCH);
+        JobEvaluator judge = new JobEvaluator(view, Permissions.ALL, Instant.EPOCH);
 
         GroupRow row = GroupRow.of(view, Objects.requireNonNull(view.byKey().get(key)), judge, 2, NameRules.LEGACY);
 

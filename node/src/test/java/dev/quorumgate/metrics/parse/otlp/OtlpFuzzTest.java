@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.gateway.push.ExportResult;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.gateway.scrape.GroupTextWriter;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.Group;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class OtlpFuzzTest {
             assertThat(e.getMessage()).isNotEmpty().hasSizeLessThan(1000);
         }
         for (Group group : node.latest().byKey().valuesFrom(GroupingKey.ofJob("\0"), any -> true)) {
-            GroupText.write(group, OutputStream.nullOutputStream());
+            GroupTextWriter.write(group, OutputStream.nullOutputStream());
         }
     }
 }

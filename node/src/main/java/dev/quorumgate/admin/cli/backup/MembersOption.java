@@ -1,0 +1,42 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.config.MemberListParser;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The flag {@code --members}: the members of a new cluster. */
+final class MembersOption {
+    static final String DESCRIPTION = "Members of the new cluster, as in --cluster.initial-members of a node:"
+            + " NAME=HOST:RAFTPORT[:ADMINPORT],...";
+
+    /** The default addresses of a node. */
+    private static final int RAFT_PORT = 9191;
+
+    private MembersOption() {}
+
+    /**
+     * The list of members.
+     *
+     * @param node that must be in it
+     * @param mistake creates the exception for an invalid list
+     */
+    static InitialMembers parse(String text, String node, Function<String, ? extends RuntimeException> mistake) {
+        List<String> problems = new ArrayList<>();
+        InitialMembers members = MemberListParser.parse(text, problems::add)
+                .orElseThrow(() -> mistake.apply("--members: " + String.join("; ", problems)));
+        if (members.named(node).isEmpty()) {
+            throw mistake.apply(
+                    "--members: '" + node + "' is not in '" + text + "'; --node must name a member of that list");
+        }
+        return members;
+    }
+
+    /** A node that is only reachable from its own machine, with the name and address of a first start without flags. */
+    static Member alone(String node, Function<String, ? extends RuntimeException> mistake) {
+        String list = node + "=127.0.0.1:" + RAFT_PORT;
+        return parse(list, node, mistake).all().get(0);
+    }
+}

@@ -1,0 +1,132 @@
+package dev.quorumgate.admin.cli.base;
+
+import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.common.text.ControlCharacters;
+import dev.quorumgate.common.text.UnicodeText;
+import dev.quorumgate.common.tls.CaCertificates;
+import dev.quorumgate.common.tls.InvalidPemException;
+import dev.quorumgate.common.tls.Pem;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The base of all commands: help, output format, and two streams, one for data and one for messages. */
+@CommandLine.Command(
+        synopsisHeading = "usage: ",
+        descriptionHeading = "%n",
+        optionListHeading = "%nFlags:%n",
+        parameterListHeading = "%nArguments:%n",
+        sortOptions = false,
+        usageHelpWidth = 120)
+public abstract class CliCommand implements Callable<Integer> {
+    /** The names of the output formats. */
+    static final class Formats extends ArrayList<String> {
+        private static final long serialVersionUID = 1;
+
+        Formats() {
+            super(List.of("table", "json", "yaml"));
+        }
+    }
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            defaultValue = "table",
+            completionCandidates = Formats.class,
+            description = "Output format: table, json or yaml. Default: ${DEFAULT-VALUE}.",
+            order = 100)
+    private OutputFormat format = OutputFormat.TABLE;
+
+    @Option(names = "--no-color", description = "Do not use colors in a terminal.", order = 101)
+    private boolean isPlain;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.",
+            order = 109)
+    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    private boolean isHelpWanted;
+
+    /** Runs the command. Errors are thrown as {@link CliException}. */
+    protected abstract ExitCode run() throws Exception;
+
+    @Override
+    public final Integer call() throws Exception {
+        ExitCode code = run();
+        if (out().checkError()) {
+            throw new CliException(ExitCode.FAILED, "cannot write to stdout");
+        }
+        return code.number();
+    }
+
+    protected final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    protected final PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    protected final OutputFormat format() {
+        return format;
+    }
+
+    protected final void show(Report report) {
+        String text = format.write(report, !isPlain && Terminal.isColoured());
+        out().print(text);
+        out().flush();
+        if (text.isEmpty()) {
+            say("there are none");
+        }
+    }
+
+    /** Prints a message beside the data. */
+    protected final void say(String text) {
+        err().println(ControlCharacters.escape(text));
+        err().flush();
+    }
+
+    /** Reads the file that a flag names. */
+    protected final String read(String flag, Path file) throws IOException {
+        try {
+            return UnicodeText.decode(Files.readAllBytes(file));
+        } catch (NoSuchFileException e) {
+            throw usage(flag + ": there is no file '" + file + "'");
+        }
+    }
+
+    /** Trust in servers whose certificates are signed by the authorities in that file. */
+    protected final SSLContext authorities(String flag, Path file) throws IOException, GeneralSecurityException {
+        return CaCertificates.clientContext(certificates(flag, file));
+    }
+
+    protected final List<X509Certificate> certificates(String flag, Path file) throws IOException {
+        try {
+            return Pem.certificates(read(flag, file));
+        } catch (InvalidPemException e) {
+            throw usage(flag + ": '" + file + "' " + e.getMessage());
+        }
+    }
+
+    /** A mistake on the command line that picocli does not detect. */
+    protected final CommandLine.ParameterException usage(String text) {
+        return new CommandLine.ParameterException(spec.commandLine(), text);
+    }
+}

@@ -1,0 +1,85 @@
+package dev.quorumgate.admin.cli.base;
+
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.CellStyle;
+import dev.quorumgate.proto.admin.Label;
+import dev.quorumgate.proto.admin.QuorumSafety;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Texts that several commands use. */
+public final class CliMessages {
+    private CliMessages() {}
+
+    public static Cell quorum(QuorumSafety safety) {
+        Map<String, Object> data = new LinkedHashMap<>();
+        data.put("voters", safety.getVoters());
+        data.put("majority", safety.getMajority());
+        data.put("sound_voters", safety.getSoundVoters());
+        data.put("tolerance", safety.getTolerance());
+        return Cell.of(data, describe(safety)).in(mood(safety));
+    }
+
+    static String describe(QuorumSafety safety) {
+        return model(safety).describe();
+    }
+
+    public static dev.quorumgate.cluster.model.QuorumSafety model(QuorumSafety safety) {
+        return new dev.quorumgate.cluster.model.QuorumSafety(
+                safety.getVoters(),
+                safety.getMajority(),
+                safety.getSoundVoters(),
+                safety.getFullVoters(),
+                safety.getTolerance());
+    }
+
+    private static CellStyle mood(QuorumSafety safety) {
+        if (safety.getTolerance() < 0) {
+            return CellStyle.BAD;
+        }
+        return safety.getSoundVoters() < safety.getVoters() ? CellStyle.WARNING : CellStyle.GOOD;
+    }
+
+    /** The name of a protobuf enum constant, in lower case. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** {@code {job="a",zone="eu"}}, like a PromQL selector. */
+    public static Cell group(List<Label> labels) {
+        Map<String, Object> data = new LinkedHashMap<>();
+        labels.forEach(label -> data.put(label.getName(), label.getValue()));
+        String text = labels.stream()
+                .map(label -> label.getName() + "=\""
+                        + label.getValue().replace("\\", "\\\\").replace("\"", "\\\"") + "\"")
+                .collect(Collectors.joining(",", "{", "}"));
+        return Cell.of(data, text);
+    }
+
+    /** A time from Unix nanoseconds; 0 for never. */
+    public static Cell time(long nanos) {
+        return nanos == 0 ? Cell.nothing() : Cell.time(Instant.ofEpochSecond(0, nanos), Instant.now());
+    }
+
+    public static String joined(String separator, String... parts) {
+        return Stream.of(parts).filter(part -> !part.isEmpty()).collect(Collectors.joining(separator));
+    }
+
+    public static Optional<String> notRestorable(long groups) {
+        return groups == 0
+                ? Optional.empty()
+                : Optional.of(
+                        groups + " of the deleted groups cannot be restored, because the trash has no space for them."
+                                + " The trash accepts nothing while pushes are rejected for lack of disk space or memory");
+    }
+
+    public static String groups(long count) {
+        return count + (count == 1 ? " group" : " groups");
+    }
+}

@@ -1,0 +1,112 @@
+package dev.quorumgate.admin.cli.doctor;
+
+import static dev.quorumgate.admin.cli.doctor.ScrapeConfigCheck.CHECK;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.gateway.rules.InvalidRulesException;
+import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.proto.admin.DiagnoseReply;
+import dev.quorumgate.proto.admin.GetRulesRequest;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Rules;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The demands of the nodes on a scrape job: TLS, a password, and the right to scrape. The password itself is not checked, because
+ * it is usually in a file that only Prometheus can read.
+ *
+ * @param users those that have a password on a node
+ */
+record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
+    static final ScrapeAuthCheck OPEN = new ScrapeAuthCheck(false, Set.of(), Rules.NONE);
+
+    private static final String BASIC_AUTH =
+            "basic_auth: {username: USER, password_file: FILE}, with a user from --web.config.file";
+
+    /** Takes the demands from the replies of the nodes, and asks for the rules if they have an access section. */
+    static ScrapeAuthCheck ask(Endpoints endpoints, List<DiagnoseReply> replies, Findings findings) {
+        if (replies.stream().noneMatch(DiagnoseReply::hasLogins)) {
+            findings.warning(
+                    CHECK,
+                    "file",
+                    "the scrape jobs' credentials were not checked, because no node has reported its users",
+                    "run 'doctor' again when a node of this version responds");
+            return OPEN;
+        }
+        return new ScrapeAuthCheck(
+                replies.stream()
+                        .flatMap(reply -> reply.getCertificatesList().stream())
+                        .anyMatch(certificate -> certificate.getUse().equals("clients")),
+                replies.stream()
+                        .flatMap(reply -> reply.getLogins().getUsersList().stream())
+                        .collect(Collectors.toSet()),
+                replies.stream().anyMatch(reply -> reply.getAccessUsersCount() > 0)
+                        ? rules(endpoints, findings)
+                        : Rules.NONE);
+    }
+
+    private static Rules rules(Endpoints endpoints, Findings findings) {
+        try {
+            return RulesParser.parse(endpoints
+                    .stub()
+                    .getRules(GetRulesRequest.getDefaultInstance())
+                    .getText());
+        } catch (CliException | StatusRuntimeException | InvalidRulesException e) {
+            findings.warning(
+                    CHECK,
+                    "file",
+                    "the scrape jobs' permissions were not checked, because the rules could not be read",
+                    "'quorumgate rules get' shows the cause");
+            return Rules.NONE;
+        }
+    }
+
+    void check(ScrapeJob job, String where, Findings findings) {
+        // Only a job on the nodes themselves, because a load balancer may use another scheme than they do.
+        if (usesTls && !job.usesTls() && !job.takesPushed()) {
+            findings.error(CHECK, where, "the nodes use TLS, and the job does not", "scheme: https");
+        }
+        if (!users.isEmpty()) {
+            checkLogin(job, where, findings);
+        } else if (!job.hasCertificate()) {
+            checkRight(job, List.of(), where, findings);
+        }
+    }
+
+    private void checkLogin(ScrapeJob job, String where, Findings findings) {
+        Optional<String> user = job.login().flatMap(ScrapeJob.Login::user);
+        if (job.login().filter(ScrapeJob.Login::hasPassword).isEmpty()) {
+            findings.error(
+                    CHECK,
+                    where,
+                    "the nodes require basic auth, and the job has no credentials: scrapes get 401",
+                    BASIC_AUTH);
+        } else if (user.isPresent() && !users.contains(user.get())) {
+            findings.error(CHECK, where, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH);
+        } else {
+            user.ifPresent(name -> checkRight(job, List.of(name), where, findings));
+        }
+    }
+
+    private void checkRight(ScrapeJob job, List<String> userNames, String where, Findings findings) {
+        Permissions permissions = Permissions.of(rules, userNames);
+        String client = userNames.isEmpty() ? "an anonymous client" : "the user \"" + userNames.get(0) + "\"";
+        String advice = "add {user: '" + (userNames.isEmpty() ? "*" : userNames.get(0))
+                + "', may: [scrape]} to the access section of the rules";
+        if (permissions.denialForAny(Permission.SCRAPE).isPresent()) {
+            findings.error(CHECK, where, client + " lacks the permission \"scrape\": scrapes get 403", advice);
+        } else if (job.takesNodes() && !permissions.mayAll(Permission.SCRAPE)) {
+            findings.error(
+                    CHECK,
+                    where,
+                    client + " may scrape only some groups, so the job does not get the nodes' own metrics",
+                    advice);
+        }
+    }
+}

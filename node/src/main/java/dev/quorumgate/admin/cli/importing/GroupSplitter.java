@@ -1,0 +1,187 @@
+package dev.quorumgate.admin.cli.importing;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.state.command.GroupBackupState;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.storage.codec.SavedGroupCodec;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Turns a group of a backup into requests. A large group needs several, because totals can outgrow any push. For one use. */
+final class GroupSplitter {
+    private static final int PART_BYTES = 256 << 10;
+    private static final int PART_SERIES = 2000;
+
+    private final Group group;
+    private final Context context;
+    private final List<GroupFamily> pushed;
+    private final GroupingKey key;
+
+    private final List<PushRequest> requests = new ArrayList<>();
+    private final List<MetricFamily> part = new ArrayList<>();
+    private int bytes;
+    private int series;
+
+    /** What the backup says about a group beside its own record. See {@link GroupBackupState}. */
+    record Context(long savedAtNanos, boolean isGone, Optional<JobRunCounters.Description> settingsOfJob) {}
+
+    private GroupSplitter(Group group, Context context) {
+        this.group = group;
+        this.context = context;
+        this.pushed = pushedFamilies(group);
+        this.key = fittingKey(group.key(), pushed);
+    }
+
+    static List<PushRequest> of(Group group, Context context) {
+        try {
+            return new GroupSplitter(group, context).split();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // all of it is in memory
+        }
+    }
+
+    private static List<GroupFamily> pushedFamilies(Group group) {
+        return group.families().all().stream()
+                .filter(family -> !RunFamilies.has(family.name()))
+                .toList();
+    }
+
+    /** Log format 7 has stored totals that lack a label of their key. A push would set that label on them. */
+    private static GroupingKey fittingKey(GroupingKey key, List<GroupFamily> families) {
+        List<Label> shared = new ArrayList<>(key.labels());
+        for (GroupFamily family : families) {
+            for (MetricCursor metric = family.family().cursor(); metric.nextMetric(); ) {
+                shared.retainAll(metric.labels());
+            }
+        }
+        return GroupingKey.of(shared);
+    }
+
+    private List<PushRequest> split() throws IOException {
+        MetricFamily.Builder some = new MetricFamily.Builder();
+        for (GroupFamily family : pushed) {
+            for (MetricCursor metric = family.family().cursor(); metric.nextMetric(); ) {
+                if (bytes >= PART_BYTES || series >= PART_SERIES) {
+                    if (some.byteCount() > 0) {
+                        part.add(some.build(family.metadata()));
+                    }
+                    endPart();
+                }
+                some.add(metric);
+                bytes += metric.metricEnd() - metric.metricStart();
+                series++;
+            }
+            part.add(some.build(family.metadata()));
+            bytes +=
+                    family.name().length() + family.metadata().help().orElse("").length();
+        }
+        endPart();
+        return requests;
+    }
+
+    private void endPart() throws IOException {
+        ByteString.Output body = ByteString.newOutput();
+        for (MetricFamily family : part) {
+            var header = dev.quorumgate.proto.client.MetricFamily.newBuilder()
+                    .setName(family.name())
+                    .setType(dev.quorumgate.proto.client.MetricType.forNumber(
+                            family.type().number()));
+            family.metadata().help().ifPresent(header::setHelp);
+            family.metadata().unit().ifPresent(header::setUnit);
+            CodedOutputStream out = CodedOutputStream.newInstance(body, 0);
+            out.writeBytesNoTag(
+                    header.build().toByteString().concat(UnsafeByteOperations.unsafeWrap(family.metrics())));
+            out.flush();
+        }
+        requests.add(PushRequest.newBuilder()
+                .addAllLabels(GroupUploader.labels(key))
+                .setContentType(PushgatewayGroup.CONTENT_TYPE)
+                .setBody(body.toByteString())
+                .setPushedAtNanos(group.pushTimeNanos())
+                .setFailedAtNanos(group.failure().timeNanos())
+                .setSavedGroup(SavedGroupCodec.encode(saved()).toByteString())
+                .build());
+        part.clear();
+        bytes = 0;
+        series = 0;
+    }
+
+    /** Starts without an end are left out. Their end was lost with the group, so they would look like runs that hang. */
+    private GroupBackupState saved() throws IOException {
+        Map<String, Long> times = new TreeMap<>();
+        part.forEach(family -> times.put(
+                family.name(),
+                Objects.requireNonNull(group.families().get(family.name())).pushedAtNanos()));
+        Map<String, Double> gauges = new TreeMap<>();
+        for (RunFamilies gauge : RunFamilies.values()) {
+            GroupFamily family = group.families().get(gauge.metricName());
+            if (family != null) {
+                times.put(family.name(), family.pushedAtNanos());
+                gauges.put(
+                        family.name(),
+                        dev.quorumgate.proto.client.MetricFamily.parseFrom(
+                                        family.family().metrics())
+                                .getMetric(0)
+                                .getGauge()
+                                .getValue());
+            }
+        }
+        return new GroupBackupState(
+                context.savedAtNanos(),
+                times,
+                gauges,
+                Stream.of(
+                                group.runs().pings().ended(),
+                                group.runs().pushes(),
+                                group.runs().processes().runs())
+                        .flatMap(List::stream)
+                        .map(run -> new GroupBackupState.SavedRun(
+                                run.kind().code(),
+                                run.timeNanos(),
+                                run.startNanos(),
+                                run.id(),
+                                run.value(),
+                                run.detail(),
+                                run.source(),
+                                run.host()))
+                        .toList(),
+                group.runs().pings().output(),
+                group.failure().reason(),
+                group.failure().source(),
+                group.sources().last(),
+                pushed.stream().mapToLong(GroupFamily::pushedAtNanos).min().orElse(0),
+                group.isExpired(),
+                group.hasExports(),
+                group.isRenamed() || (group.key().has("instance") && !key.has("instance")),
+                context.isGone(),
+                group.runs()
+                        .stated()
+                        .map(known -> new GroupBackupState.SavedSettings(
+                                known.settings(), known.source(), known.sinceNanos(), known.latestNanos())),
+                context.settingsOfJob()
+                        .map(known -> new GroupBackupState.SavedSettings(
+                                known.settings(), known.source(), known.sinceNanos(), known.sinceNanos())),
+                Optional.of(group.pace())
+                        .filter(pace -> pace.lastNanos() != 0)
+                        .map(pace -> new GroupBackupState.SavedPace(
+                                pace.firstNanos(), pace.lastNanos(), pace.pauseSeconds(), pace.earlierPauseSeconds())));
+    }
+}

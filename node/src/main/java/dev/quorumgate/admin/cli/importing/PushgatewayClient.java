@@ -1,0 +1,113 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.HttpRequests;
+import dev.quorumgate.admin.cli.base.JvmProxy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import javax.net.ssl.SSLException;
+
+/** Sends requests to a Pushgateway. Used by one thread. */
+final class PushgatewayClient {
+    private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
+    private static final int FORBIDDEN = 403;
+    private static final int SHOWN_MAX = 300;
+
+    private final SourceAddress address;
+    private final Duration maxWait;
+    private final HttpClient client;
+
+    /**
+     * @param maxWait for the beginning of each response, and for each pause in it
+     */
+    PushgatewayClient(SourceAddress address, Duration maxWait) {
+        this.address = address;
+        this.maxWait = maxWait;
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                // a redirect would send the password to another server
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .connectTimeout(maxWait);
+        address.tls().ifPresent(builder::sslContext);
+        client = builder.build();
+    }
+
+    /** Sends a request. A status other than 200 becomes an exception that ends the command. */
+    InputStream get(String path) throws InterruptedException {
+        HttpResponse<InputStream> answer = ask(path, "*/*");
+        int status = answer.statusCode();
+        if (status == OK) {
+            return new ReadTimeoutInputStream(answer.body(), maxWait);
+        }
+        String message = address + path + " returns " + status + excerpt(answer) + proxyAdvice(answer.uri());
+        if (status == UNAUTHORIZED || status == FORBIDDEN) {
+            throw new CliException(ExitCode.AUTHENTICATION, message + "\nare --user and --password-file correct?");
+        }
+        throw new CliException(ExitCode.FAILED, message + "\nis " + address + " the URL of a Pushgateway?");
+    }
+
+    /** Sends a request and accepts any status. */
+    HttpResponse<InputStream> ask(String path, String accept) throws InterruptedException {
+        HttpRequest.Builder request = request(path).timeout(maxWait).header("Accept", accept);
+        address.authorization().ifPresent(value -> request.header("Authorization", value));
+        String proxy = proxyAdvice(request.build().uri());
+        try {
+            return client.send(request.build(), BodyHandlers.ofInputStream());
+        } catch (HttpTimeoutException e) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    address + path + ": no response within " + maxWait.toMillis() + " ms; --timeout allows more time"
+                            + proxy);
+        } catch (SSLException e) {
+            throw new CliException(
+                    ExitCode.AUTHENTICATION,
+                    address + path + ": " + e.getMessage()
+                            + "\nuse --source-ca-file to specify the CA that signed the certificate" + proxy);
+        } catch (ConnectException e) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE, address + path + ": cannot connect; check the host and port" + proxy);
+        } catch (IOException e) {
+            throw new CliException(ExitCode.UNREACHABLE, address + path + ": " + e + proxy);
+        }
+    }
+
+    private HttpRequest.Builder request(String path) {
+        try {
+            return HttpRequests.to(URI.create(address.base() + path));
+        } catch (UnknownHostException e) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    address + ": " + e.getMessage() + "; use another host name or the IP address");
+        }
+    }
+
+    private static String proxyAdvice(URI url) {
+        return JvmProxy.adviceForHttp(url).map(advice -> "\n" + advice).orElse("");
+    }
+
+    /** The error text in the body of a response. */
+    static String excerpt(HttpResponse<InputStream> answer) {
+        String location =
+                answer.headers().firstValue("Location").map(to -> ", see " + to).orElse("");
+        try (InputStream body = answer.body()) {
+            String text = new String(body.readNBytes(SHOWN_MAX), StandardCharsets.UTF_8)
+                    .strip()
+                    .replace('\n', ' ');
+            return location + (text.isEmpty() ? "" : ": " + text);
+        } catch (IOException e) {
+            return location; // the status is enough
+        }
+    }
+}

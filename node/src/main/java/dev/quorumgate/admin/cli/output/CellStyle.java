@@ -1,0 +1,19 @@
+package dev.quorumgate.admin.cli.output;
+
+/** Whether the value of a cell is good or bad; a colour on a terminal. */
+public enum CellStyle {
+    PLAIN(""),
+    GOOD("32"),
+    WARNING("33"),
+    BAD("31");
+
+    private final String code;
+
+    CellStyle(String code) {
+        this.code = code;
+    }
+
+    String paint(String text) {
+        return code.isEmpty() ? text : "\u001b[" + code + "m" + text + "\u001b[0m";
+    }
+}

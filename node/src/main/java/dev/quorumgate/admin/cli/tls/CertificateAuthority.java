@@ -1,0 +1,122 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.Credentials;
+import dev.quorumgate.common.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A certificate authority in a folder: {@code ca.crt} and {@code ca.key}. */
+final class CertificateAuthority {
+    static final String KEY = "ca.key";
+    static final int DAYS = 3650;
+
+    private final Path folder;
+    private final List<X509Certificate> trusted;
+    private final X509Certificate certificate;
+    private final PrivateKey key;
+
+    private CertificateAuthority(Path folder, List<X509Certificate> trusted, X509Certificate certificate, PrivateKey key) {
+        this.folder = folder;
+        this.trusted = trusted;
+        this.certificate = certificate;
+        this.key = key;
+    }
+
+    /** Whether the folder has any part of an authority. */
+    static boolean existsIn(Path folder) {
+        return Stream.of(PemFiles.AUTHORITIES, KEY)
+                .anyMatch(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
+    }
+
+    static void requireIn(Path folder) {
+        if (Files.isDirectory(folder) && !Files.isExecutable(folder)) {
+            throw new CliException(ExitCode.FAILED, "no permission to read the directory '" + folder + "'");
+        }
+        if (!existsIn(folder)) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    "there is no CA in '" + folder
+                            + "'; specify its directory with --dir, or create one with 'quorumgate tls init'");
+        }
+    }
+
+    static CertificateAuthority create(Path folder, Instant end) throws IOException, GeneralSecurityException {
+        KeyPair keys = CertificateBuilder.newKeys();
+        X509Certificate certificate = CertificateBuilder.authority(keys, end);
+        PemOutput.createKey(folder.resolve(KEY), keys.getPrivate());
+        PemOutput.writeCertificates(folder.resolve(PemFiles.AUTHORITIES), List.of(certificate));
+        return open(folder);
+    }
+
+    static CertificateAuthority open(Path folder) throws IOException {
+        requireIn(folder);
+        Path file = folder.resolve(PemFiles.AUTHORITIES);
+        List<X509Certificate> trusted = PemFiles.certificates(file);
+        PrivateKey key = PemFiles.privateKey(folder.resolve(KEY));
+        X509Certificate own = trusted.stream()
+                .filter(each -> each.getBasicConstraints() >= 0 && Credentials.belongTogether(each, key))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IOException("'" + folder.resolve(KEY) + "' is not the key of a CA in '" + file + "'"));
+        return new CertificateAuthority(folder, trusted, own, key);
+    }
+
+    X509Certificate certificate() {
+        return certificate;
+    }
+
+    /** All of {@code ca.crt}, which has a second authority while one replaces the other. */
+    List<X509Certificate> trusted() {
+        return trusted;
+    }
+
+    Instant end() {
+        return certificate.getNotAfter().toInstant();
+    }
+
+    /** Keeps the name and the key, and never shortens the validity. */
+    CertificateAuthority extendTo(Instant end) throws IOException, GeneralSecurityException {
+        if (!hasSigned(certificate)) {
+            throw new CliException(
+                    ExitCode.REFUSED, "only its issuer can renew this CA: " + certificate.getIssuerX500Principal());
+        }
+        List<X509Certificate> all = new ArrayList<>(trusted);
+        all.set(
+                all.indexOf(certificate),
+                CertificateBuilder.extended(certificate, key, end.isAfter(end()) ? end : end()));
+        PemOutput.writeCertificates(folder.resolve(PemFiles.AUTHORITIES), all);
+        return open(folder);
+    }
+
+    /** No certificate outlasts the authority, so the alerts about certificates also cover its end. */
+    X509Certificate sign(CertificateSubject subject, PublicKey subjectKey, Instant end)
+            throws IOException, GeneralSecurityException {
+        if (end().isBefore(Instant.now())) {
+            throw new CliException(
+                    ExitCode.REFUSED, "the CA expired on " + end() + "; run 'quorumgate tls renew --authority'");
+        }
+        return CertificateBuilder.leaf(subject, subjectKey, end.isBefore(end()) ? end : end(), certificate, key);
+    }
+
+    boolean hasSigned(X509Certificate other) {
+        try {
+            other.verify(certificate.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+}

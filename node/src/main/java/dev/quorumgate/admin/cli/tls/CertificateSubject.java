@@ -1,0 +1,90 @@
+package dev.quorumgate.admin.cli.tls;
+
+import com.google.common.net.InetAddresses;
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.AlternativeNames;
+import dev.quorumgate.common.tls.PemFiles;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The node or operator that a certificate identifies.
+ *
+ * @param name the common name, and the name of the folder with its files
+ * @param alternativeNames host names, IP addresses and e-mail addresses
+ */
+record CertificateSubject(CertificateRole role, String name, List<String> alternativeNames) {
+    /** The limit of RFC 5280. */
+    static final int COMMON_NAME_MAX = 64;
+
+    private static final int HOST_MAX = 253;
+    private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+
+    /** A name of only digits and dots is a mistyped address. */
+    private static final Pattern HOST = Pattern.compile("(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*");
+
+    private static final Pattern ADDRESS = Pattern.compile("[0-9A-Fa-f:.]+");
+    private static final Pattern OPERATOR = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*(@[A-Za-z0-9.-]+)?");
+
+    /** The shipped load balancers verify the first of these, because nginx has one name for all its upstream servers. */
+    private static final List<String> OF_EVERY_NODE = List.of("quorumgate", "localhost", "127.0.0.1", "::1");
+
+    CertificateSubject {
+        if (name.equalsIgnoreCase(PemFiles.AUTHORITIES) || name.equalsIgnoreCase(CertificateAuthority.KEY)) {
+            throw new CliException(ExitCode.USAGE, "'" + name + "' is reserved for a CA file; use another name");
+        }
+        alternativeNames = alternativeNames.stream()
+                .map(AlternativeNames::canonical)
+                .distinct()
+                .toList();
+    }
+
+    static CertificateSubject node(String host, List<String> furtherNames) {
+        require(isHost(host) || isAddress(host), host);
+        furtherNames.forEach(each -> require(isHost(each.replaceFirst("^\\*\\.", "")) || isAddress(each), each));
+        return new CertificateSubject(CertificateRole.NODE, host, List.of(host)).with(furtherNames).with(OF_EVERY_NODE);
+    }
+
+    /** The name is also an alternative name if it can be one, because {@code client_allowed_sans} reads only those. */
+    static CertificateSubject operator(String name) {
+        if (name.length() > COMMON_NAME_MAX || !OPERATOR.matcher(name).matches()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "expected a name such as alice or alice@example.org, of up to 64 ASCII letters, digits, dots,"
+                            + " dashes and underscores, got '" + name + "'");
+        }
+        return new CertificateSubject(CertificateRole.OPERATOR, name, isHost(name) || name.contains("@") ? List.of(name) : List.of());
+    }
+
+    static CertificateSubject of(String name, X509Certificate certificate) throws CertificateParsingException {
+        return new CertificateSubject(CertificateRole.of(certificate), name, AlternativeNames.of(certificate));
+    }
+
+    CertificateSubject with(List<String> furtherNames) {
+        return new CertificateSubject(
+                role,
+                name,
+                Stream.concat(alternativeNames.stream(), furtherNames.stream()).toList());
+    }
+
+    static boolean isAddress(String name) {
+        return ADDRESS.matcher(name).matches() && InetAddresses.isInetAddress(name);
+    }
+
+    private static boolean isHost(String name) {
+        return name.length() <= HOST_MAX && HOST.matcher(name).matches();
+    }
+
+    private static void require(boolean isValid, String name) {
+        if (!isValid) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "expected an IP address or a host name of ASCII letters, digits, dots and dashes, without a port,"
+                            + " got '" + name + "'");
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.quorumgate.admin.service.members;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Membership;
+import dev.quorumgate.cluster.model.Membership.ChangeProgress;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.grpc.FlowControlledStream;
+import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.proto.admin.MemberProgress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Changes the members and reports the progress to the caller. The change continues if the caller disconnects. */
+final class MembershipChangeRunner {
+    private static final long REPORT_MILLIS = 250;
+
+    private final Membership membership;
+
+    MembershipChangeRunner(Membership membership) {
+        this.membership = membership;
+    }
+
+    /** Returns the log index of the new configuration. */
+    long run(
+            ClusterConfiguration from,
+            ClusterConfiguration to,
+            String why,
+            Member added,
+            CallDeadline deadline,
+            FlowControlledStream<MemberProgress> out)
+            throws Exception {
+        AtomicReference<@Nullable ChangeProgress> latest = new AtomicReference<>();
+        CompletableFuture<Long> changed = start(from, to, why, latest::set);
+        while (!isDone(changed)) {
+            ChangeProgress now = latest.getAndSet(null);
+            if (now != null) {
+                send(ProgressMessages.of(now, added), out);
+            }
+            if (deadline.isOver()) {
+                throw new TimeoutException("the change continues; to see the result: quorumgate member list");
+            }
+        }
+        return deadline.await(changed); // throws the reason of a failure
+    }
+
+    /** Starts a change, and writes its result to the audit log. */
+    CompletableFuture<Long> start(ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
+        Actor operator = OperatorIdentity.current();
+        CompletableFuture<Long> changed = membership.change(from, to, why, progress);
+        Futures.whenDone(
+                changed,
+                (index, failure) -> AuditLog.write(
+                        operator,
+                        new AuditLog.Action("members", why),
+                        failure == null ? AuditLog.DONE : AuditLog.UNKNOWN,
+                        to.all().size()));
+        return changed;
+    }
+
+    private static void send(MemberProgress progress, FlowControlledStream<MemberProgress> out)
+            throws InterruptedException {
+        try {
+            out.send(progress);
+        } catch (FlowControlledStream.NobodyListensException e) {
+            // The remaining steps have to be made anyway.
+        }
+    }
+
+    private static boolean isDone(CompletableFuture<Long> changed) throws InterruptedException {
+        try {
+            changed.get(REPORT_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException e) {
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+}

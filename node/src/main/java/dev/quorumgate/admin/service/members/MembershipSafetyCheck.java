@@ -1,0 +1,229 @@
+package dev.quorumgate.admin.service.members;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.MemberPoll;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.QuorumChange;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.config.Machine;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Checks on the leader whether a membership change is safe, by the current reports of all members. A change that would lose the quorum, or
+ * let the next failure lose it, is refused with an explanation. Operators can force it with the cluster id.
+ */
+final class MembershipSafetyCheck {
+    private static final Duration CONTACT_MAX = Duration.ofSeconds(2);
+    private static final long LAG_MAX = 1000;
+
+    private final ClusterAdmin admin;
+    private final ClusterView view;
+    private final boolean isForced;
+
+    private MembershipSafetyCheck(ClusterAdmin admin, ClusterView view, boolean isForced) {
+        this.admin = admin;
+        this.view = view;
+        this.isForced = isForced;
+    }
+
+    /**
+     * @param forceClusterId the id that the operator typed to force the change; empty for none
+     */
+    static MembershipSafetyCheck of(ClusterAdmin admin, String forceClusterId, CallDeadline deadline) {
+        if (!forceClusterId.isEmpty() && !forceClusterId.equals(admin.clusterId())) {
+            throw GrpcErrors.invalid("'" + forceClusterId + "' is not the id of this cluster");
+        }
+        return new MembershipSafetyCheck(admin, MemberPoll.ask(admin, deadline), !forceClusterId.isEmpty());
+    }
+
+    /**
+     * Checks the effect of a change on the quorum.
+     *
+     * @param action for the error message, such as {@code removing n2}
+     * @param added a new member that catches up before it counts
+     * @throws RefusedException if the change is not safe
+     */
+    QuorumChange judge(String action, ClusterConfiguration from, ClusterConfiguration to, Optional<NodeId> added)
+            throws RefusedException {
+        Predicate<NodeId> isHealthy = id -> added.filter(id::equals).isPresent() || isHealthy(id);
+        QuorumChange change = QuorumChange.of(from, to, isHealthy);
+        requireMajorityAfterStops(action, from, to, isHealthy);
+        boolean passes = change.verdict() == QuorumChange.Verdict.SAFE || (isForced && change.mayBeForced());
+        if (!passes) {
+            throw new RefusedException(
+                    refusal(action, change), Optional.of(change), instead(from, change), change.mayBeForced());
+        }
+        return change;
+    }
+
+    /** Checks that the voters with a permission to stop can still use it after a change. */
+    private void requireMajorityAfterStops(
+            String action, ClusterConfiguration from, ClusterConfiguration to, Predicate<NodeId> isHealthy) throws RefusedException {
+        Predicate<NodeId> mayStop =
+                id -> view.of(id).filter(NodeReport::mayStop).isPresent();
+        Optional<String> stopping = to.voters().stream()
+                .filter(voter -> mayStop.test(voter.id()))
+                .map(Member::name)
+                .findFirst();
+        if (isForced || stopping.isEmpty() || from.voters().equals(to.voters())) {
+            return;
+        }
+        QuorumChange change = QuorumChange.of(from, to, isHealthy.and(mayStop.negate()));
+        if (change.verdict() == QuorumChange.Verdict.LOSES) {
+            throw new RefusedException(
+                    stopping.get() + " may stop at any moment, so " + refusal(action, change),
+                    Optional.of(change),
+                    "restart it first, or revoke its permission to stop: quorumgate undrain " + stopping.get(),
+                    true);
+        }
+    }
+
+    private static String refusal(String action, QuorumChange change) {
+        return action + " leaves " + count(change.after().voters(), "voter")
+                + (change.votersAfter().isEmpty() ? "" : " (" + String.join(", ", change.votersAfter()) + ")")
+                + ", of which " + change.after().healthy() + (change.after().healthy() == 1 ? " is" : " are")
+                + " healthy; the quorum is " + change.after().majority();
+    }
+
+    private static String count(int number, String what) {
+        return number + " " + what + (number == 1 ? "" : "s");
+    }
+
+    private String instead(ClusterConfiguration from, QuorumChange change) {
+        Optional<Member> unhealthy =
+                from.voters().stream().filter(voter -> !isHealthy(voter.id())).findFirst();
+        if (unhealthy.isPresent() && from.voters().size() > 2) {
+            return "repair " + unhealthy.get().name() + " first, or replace it: quorumgate member replace "
+                    + unhealthy.get().name() + " NAME=HOST:RAFTPORT:ADMINPORT";
+        }
+        return change.after().voters() == 0
+                ? "add another member and promote it first"
+                : "add another member first, or replace this one: quorumgate member replace";
+    }
+
+    /** Whether a voter counts for the majority: its admin port says so, and its Raft port answers this leader. */
+    boolean isHealthy(NodeId id) {
+        return view.isHealthy(id)
+                && (id.equals(admin.self().id())
+                        || silence(id)
+                                .filter(each -> each.compareTo(CONTACT_MAX) <= 0)
+                                .isPresent());
+    }
+
+    /**
+     * Checks one step of a larger change. It may reduce the fault tolerance to zero, but must not lose the quorum: then the next steps would be
+     * impossible.
+     *
+     * @param added a new member, which counts as healthy before it is in the configuration, because it catches up first
+     */
+    void requireMajority(ClusterConfiguration from, ClusterConfiguration to, Member added) throws RefusedException {
+        Predicate<NodeId> isHealthy = id -> isHealthy(id) || (id.equals(added.id()) && !from.has(added.id()));
+        requireMajorityAfterStops("a step of the replacement", from, to, isHealthy);
+        QuorumChange step = QuorumChange.of(from, to, isHealthy);
+        if (step.verdict() == QuorumChange.Verdict.LOSES && !(isForced && step.mayBeForced())) {
+            throw new RefusedException(
+                    refusal("removing the old member first", step),
+                    Optional.of(step),
+                    "repair the other members first: quorumgate status; or start the new node with another --cluster.node-id, so"
+                            + " that it is added before the old one is removed",
+                    step.mayBeForced());
+        }
+    }
+
+    /** Checks, during a replacement, that the new member has completed the previous step. */
+    void requireSettled(Member added, ClusterConfiguration now) throws RefusedException {
+        if (now.isVoter(added.id()) && !isHealthy(added.id())) {
+            throw new RefusedException(
+                    added.name() + " was promoted but is not healthy, so the old member stays for now",
+                    Optional.empty(),
+                    "repair " + added.name() + ", then run the same command again to finish the replacement",
+                    false);
+        }
+        if (now.has(added.id()) && !now.isVoter(added.id())) {
+            requireCaughtUp(added);
+        }
+    }
+
+    /** Checks that all members without a vote answer. Ratis would wait for them before it adds another member. */
+    void requireNonVotersToAnswer(Member removed) throws RefusedException {
+        for (Member other : view.configuration().nonVoters()) {
+            if (!other.id().equals(removed.id()) && view.of(other.id()).isEmpty()) {
+                throw new RefusedException(
+                        other.name() + ", a non-voter, does not respond; no member can be added until it does",
+                        Optional.empty(),
+                        "start it, or: quorumgate member remove " + other.name(),
+                        false);
+            }
+        }
+    }
+
+    /** Checks that a member is caught up before it gets a vote. */
+    void requireCaughtUp(Member member) throws RefusedException {
+        Optional<NodeReport> report = view.of(member.id());
+        String why = "";
+        if (report.isEmpty()) {
+            why = "it does not respond";
+        } else if (report.get().role() != RaftStatus.Role.NON_VOTER) {
+            why = "it is not receiving the Raft log";
+        } else if (view.commitIndex() - report.get().appliedIndex() > LAG_MAX) {
+            why = "it is " + (view.commitIndex() - report.get().appliedIndex()) + " entries behind";
+        } else if (silence(member.id()).isEmpty()) {
+            why = "the leader is not currently replicating to it";
+        } else if (silence(member.id()).get().compareTo(CONTACT_MAX) > 0) {
+            why = "the leader has not heard from it for "
+                    + silence(member.id()).get().toSeconds() + " s";
+        }
+        if (!why.isEmpty()) {
+            throw new RefusedException(
+                    member.name() + " cannot be promoted yet: " + why,
+                    Optional.empty(),
+                    "wait until it has caught up: quorumgate status",
+                    false);
+        }
+    }
+
+    /** The time since a follower last answered this leader; empty if the leader does not send to it. */
+    private Optional<Duration> silence(NodeId id) {
+        return view.of(admin.self().id()).map(NodeReport::followers).orElse(List.of()).stream()
+                .filter(follower -> follower.getPeerId().equals(id.toString()))
+                .map(follower -> Duration.ofMillis(follower.getSilenceMillis()))
+                .findFirst();
+    }
+
+    /** Checks that no voter is known by a loopback address, which a new member on another machine could not reach. */
+    void requireReachable(Member added) throws RefusedException {
+        if (Machine.LOCAL.locate(added.host()) == Machine.Location.LOOPBACK) {
+            return;
+        }
+        for (Member voter : view.configuration().voters()) {
+            // A name is not resolved, because on Debian the name of this machine leads to loopback only here.
+            if (Member.isLoopback(voter.host())) {
+                throw new RefusedException(
+                        voter.name() + " advertises " + voter.raftAddress() + ", which " + added.name() + " at "
+                                + added.raftAddress() + " could not reach",
+                        Optional.empty(),
+                        view.configuration().all().size() == 1
+                                ? "start it again with --cluster.advertise-address=HOST"
+                                : "change its address first: start it with --cluster.advertise-address=HOST:RAFTPORT and"
+                                        + " --cluster.join added to its flags, then: quorumgate member replace "
+                                        + voter.name(),
+                        false);
+            }
+        }
+    }
+
+    /** The best voter to replace the leader. */
+    Optional<NodeId> nextLeader(Member removed) {
+        return view.candidates(removed.id()).stream().filter(this::isHealthy).findFirst();
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.recovery.BackupRestorer;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.storage.backup.BackupReader;
+import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores {@code --backup.restore-from} to the data folder of a node that begins a new cluster. */
+public final class BootstrapRestore {
+    private static final Logger logger = LoggerFactory.getLogger(BootstrapRestore.class);
+
+    private BootstrapRestore() {}
+
+    /** Restores at once if the node has no other members that could have a cluster already. */
+    public static void runIfAlone(NodeConfig config, DataDirectory folder) throws IOException {
+        if (config.cluster().join().isEmpty()
+                && config.cluster().initialMembers().all().size() == 1) {
+            run(config, folder);
+        }
+    }
+
+    /** Deletes what an interrupted restore has left. It fails instead if the node would then begin without data. */
+    public static void clearInterrupted(NodeConfig config, DataDirectory folder) throws IOException {
+        Path rest = DataLayout.restoring(folder.path());
+        if (Files.exists(rest)
+                && config.restoreFrom().isEmpty()
+                && config.cluster().join().isEmpty()
+                && !hasData(folder)) {
+            throw new IOException("a restore to data directory '" + folder.path()
+                    + "' was interrupted; repeat it, or delete '" + rest + "' to start without data");
+        }
+        WorkingCopy.delete(rest);
+    }
+
+    private static boolean hasData(DataDirectory folder) throws IOException {
+        return folder.identity().filter(DataDirectory.Identity::hasCluster).isPresent();
+    }
+
+    /** Fails with a message for the operator if this is no backup file. */
+    public static void requireBackup(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !BackupReader.isBackup(file)) {
+            String fault = Files.isDirectory(file)
+                    ? "is a directory"
+                    : Files.exists(file) ? "is not a backup" : "does not exist";
+            throw new IOException("--backup.restore-from: '" + file + "' " + fault
+                    + "; specify one backup file, or remove the flag to start without data");
+        }
+    }
+
+    /** Does nothing without the flag, or if the folder has data. */
+    public static void run(NodeConfig config, DataDirectory folder) throws IOException {
+        if (config.restoreFrom().isEmpty() || hasData(folder)) {
+            return;
+        }
+        Path file = config.restoreFrom().get();
+        NodeConfig.Cluster cluster = config.cluster();
+        requireBackup(file);
+        try {
+            BackupRestorer restore = cluster.isAlone()
+                    ? BackupRestorer.alone(file, folder.path(), cluster.self())
+                    : BackupRestorer.among(file, folder.path(), cluster.self().name(), cluster.initialMembers());
+            restore.runIn(folder);
+            logger.atInfo()
+                    .addKeyValue("file", file)
+                    .addKeyValue("taken", restore.facts().manifest().taken())
+                    .log("restored a backup");
+        } catch (IOException e) {
+            throw new IOException(
+                    "--backup.restore-from: cannot restore '" + file + "': " + FileFailure.describe(e), e);
+        }
+    }
+}

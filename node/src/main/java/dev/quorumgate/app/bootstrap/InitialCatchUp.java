@@ -1,0 +1,60 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.grpc.PortCheck;
+import dev.quorumgate.state.view.StateView;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits until there is a leader and this node has caught up. */
+public final class InitialCatchUp {
+
+    private static final Logger logger = LoggerFactory.getLogger(InitialCatchUp.class);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
+
+    private InitialCatchUp() {}
+
+    /** Repeats a read until one succeeds, and passes the reason for each failure to {@code unready}. */
+    public static void await(RaftNode node, Consumer<String> unready) throws InterruptedException {
+        while (true) {
+            try {
+                StateView groups = node.linearizable().get();
+                logger.atInfo()
+                        .addKeyValue("index", groups.position().appliedIndex())
+                        .addKeyValue("groups", groups.byKey().size())
+                        .addKeyValue("series", groups.seriesCount())
+                        .log("caught up with the log");
+                return;
+            } catch (ExecutionException e) {
+                String reason = "not ready yet: " + Futures.root(e).getMessage() + closedPorts(node);
+                unready.accept(reason);
+                logger.warn(reason);
+            }
+        }
+    }
+
+    /** A firewall may open only one of the two ports, so both are tried. */
+    private static String closedPorts(RaftNode node) {
+        List<CompletableFuture<String>> problems = node.configuration().voters().stream()
+                .filter(voter -> !voter.id().equals(node.id()))
+                .flatMap(voter ->
+                        Stream.of(voter.raftAddress(), voter.adminAddress()).map(address -> problem(voter, address)))
+                .toList();
+        return problems.stream().map(CompletableFuture::join).collect(Collectors.joining());
+    }
+
+    private static CompletableFuture<String> problem(Member voter, String address) {
+        return PortCheck.problem(address, CONNECT_TIMEOUT)
+                .thenApply(problem -> problem.map(text -> "; " + voter.name() + " at " + address + ": " + text)
+                        .orElse(""));
+    }
+}

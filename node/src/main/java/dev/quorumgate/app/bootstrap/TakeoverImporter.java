@@ -1,0 +1,144 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.push.Push;
+import dev.quorumgate.gateway.push.PushResult;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.push.PushSettings;
+import dev.quorumgate.gateway.push.RawBody;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.RefusalReason;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.PushLimits;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the groups of a {@link PushgatewayTakeover}, many at a time. The Pushgateway has accepted them, so the limits and checks of this node's flags do
+ * not apply: metrics that contradict each other are stored, and the later ones are withheld from scrapes. For one thread.
+ */
+final class TakeoverImporter {
+    private static final Logger logger = LoggerFactory.getLogger(TakeoverImporter.class);
+
+    private static final Client CLIENT = Client.operator(Actor.of(List.of(), "takeover"));
+
+    private static final int GROUPS_AT_A_TIME = 256;
+    private static final int BYTES_AT_A_TIME = 1 << 20;
+    private static final int WARNINGS_MAX = 100;
+    private static final long RETRY_MILLIS = 1000;
+
+    private record Sent(PushgatewayGroup group, Command.Scope scope, CompletableFuture<PushResult> result) {}
+
+    private final PushService service;
+    private final Consumer<String> progress;
+    private final List<Sent> inFlight = new ArrayList<>();
+    private long bytesInFlight;
+    private long groups;
+    private long incomplete;
+    private long warnings;
+
+    TakeoverImporter(StateReader reader, CommandLog log, int groupBytesMax, Consumer<String> progress) {
+        PushRules unchecked = new PushRules(false, PushLimits.UNLIMITED, StoreLimits.UNLIMITED);
+        this.service = new PushService(
+                new PushSettings(NameRules.UTF8, unchecked, true, groupBytesMax, 0),
+                reader,
+                new CommandAppender(log),
+                MemoryBudget.forParsing(HeapBudgets.ofThisProcess()),
+                Optional.empty());
+        this.progress = progress;
+    }
+
+    void add(PushgatewayGroup group) throws InterruptedException {
+        groups++;
+        inFlight.add(send(group, Command.Scope.GROUP));
+        bytesInFlight += group.families().stream()
+                .mapToLong(MetricFamily::getSerializedSize)
+                .sum();
+        if (inFlight.size() == GROUPS_AT_A_TIME || bytesInFlight >= BYTES_AT_A_TIME) {
+            finish();
+        }
+    }
+
+    /** Waits for all groups so far. */
+    void finish() throws InterruptedException {
+        for (Sent sent : inFlight) {
+            if (refusal(sent).isPresent()) {
+                storeEachFamily(sent.group);
+            }
+        }
+        inFlight.clear();
+        bytesInFlight = 0;
+    }
+
+    long groups() {
+        return groups;
+    }
+
+    /** Returns the number of groups that were left out, or lack a metric. */
+    long incomplete() {
+        return incomplete;
+    }
+
+    /** A Pushgateway accepts some metrics that break scrapes. Such a metric must not cost the others of its group. */
+    private void storeEachFamily(PushgatewayGroup group) throws InterruptedException {
+        Optional<String> ofTheKey = refusal(send(group.with(List.of()), Command.Scope.GROUP));
+        if (ofTheKey.isPresent()) {
+            warn("the group", group, ofTheKey.get());
+            incomplete++;
+            return;
+        }
+        boolean isComplete = true;
+        for (MetricFamily family : group.families()) {
+            Optional<String> refusal = refusal(send(group.with(List.of(family)), Command.Scope.NAMED_FAMILIES));
+            refusal.ifPresent(text -> warn("a metric of the group", group, text));
+            isComplete &= refusal.isEmpty();
+        }
+        incomplete += isComplete ? 0 : 1;
+    }
+
+    /** Repeats the push until its result is final, and returns why it was refused. */
+    private Optional<String> refusal(Sent sent) throws InterruptedException {
+        PushResult result = sent.result.join();
+        for (int attempt = 0; result instanceof PushResult.Refused refused; attempt++) {
+            if (refused.reason().status() < RefusalReason.UNAVAILABLE.status()) {
+                return Optional.of(refused.text());
+            }
+            if (attempt > 0) {
+                progress.accept("the migration of the Pushgateway's persistence file is waiting: " + refused.text());
+                Thread.sleep(RETRY_MILLIS);
+            }
+            result = send(sent.group, sent.scope).result.join();
+        }
+        return Optional.empty();
+    }
+
+    private void warn(String what, PushgatewayGroup group, String reason) {
+        if (++warnings <= WARNINGS_MAX) {
+            logger.warn(
+                    "{} {} was not migrated: {}", what, Utf16.cut(group.key().toString(), 200), reason);
+        }
+    }
+
+    private Sent send(PushgatewayGroup group, Command.Scope scope) {
+        Command.Times times = new Command.Times(group.pushedAtNanos(), group.failedAtNanos());
+        Push push = new Push(group.key(), scope, PushgatewayGroup.CONTENT_TYPE, Optional.of(times));
+        return new Sent(
+                group, scope, service.push(CLIENT, push, RawBody.of(group.body().asReadOnlyByteBuffer())));
+    }
+}

@@ -1,0 +1,57 @@
+package dev.quorumgate.app.lifecycle;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notifies the service manager that may have started this node: systemd, with {@code Type=notify}. It expects a datagram on
+ * a Unix socket, which Java cannot send; the program {@code systemd-notify} is part of systemd.
+ */
+public final class SystemdNotifier {
+    private static final Logger logger = LoggerFactory.getLogger(SystemdNotifier.class);
+
+    /** The variable that systemd sets if it expects a notification. */
+    private static final String SOCKET = "NOTIFY_SOCKET";
+
+    private static final long TIMEOUT_SECONDS = 10;
+
+    private SystemdNotifier() {}
+
+    /** Lets {@code systemctl start} return, and sets the text that {@code systemctl status} shows. */
+    public static void reportStarted(String status) {
+        send("systemd-notify", "--ready", "--status=" + status);
+    }
+
+    /** Only sets that text. */
+    public static void reportStatus(String status) {
+        send("systemd-notify", "--status=" + status);
+    }
+
+    private static void send(String... command) {
+        if (System.getenv().getOrDefault(SOCKET, "").isEmpty()) {
+            return;
+        }
+        try {
+            Process notify =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            if (!notify.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                notify.destroyForcibly();
+                throw new IOException("systemd-notify has not exited after " + TIMEOUT_SECONDS + " s");
+            }
+            if (notify.exitValue() != 0) {
+                String words = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+                throw new IOException("systemd-notify exited with code " + notify.exitValue() + ": " + words);
+            }
+        } catch (IOException e) {
+            logger.warn(
+                    "cannot notify systemd, which may stop the node: {}; the unit needs Type=notify with"
+                            + " NotifyAccess=all, or Type=exec",
+                    e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

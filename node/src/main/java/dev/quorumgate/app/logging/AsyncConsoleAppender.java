@@ -1,0 +1,115 @@
+package dev.quorumgate.app.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.AsyncAppenderBase;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Writes the log through Logback's asynchronous appender, so a reader that blocks stops no request. Lines are encoded first, which bounds the
+ * queue in bytes: an event could keep any amount of memory reachable. Thread-safe.
+ */
+final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    static final int BYTES_MAX = 4 << 20;
+
+    /** Each line counts as at least this size, which also bounds their number. */
+    private static final int LINE_BYTES_MIN = 256;
+
+    private static final int FLUSH_MILLIS_MAX = 3000;
+
+    private final LineEncoder encoder;
+    private final AsyncAppenderBase<byte[]> queue = new AsyncAppenderBase<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private long reportedDrops;
+
+    AsyncConsoleAppender(LoggerContext context, LineEncoder encoder, Consumer<byte[]> output) {
+        this.encoder = encoder;
+        setContext(context);
+        AppenderBase<byte[]> writer = new AppenderBase<>() {
+            @Override
+            protected void append(byte[] line) {
+                queuedBytes.addAndGet(-weight(line));
+                output.accept(line);
+            }
+        };
+        writer.setContext(context);
+        writer.start();
+        queue.setContext(context);
+        queue.setName("log");
+        queue.setQueueSize(BYTES_MAX / LINE_BYTES_MIN + 2); // stopWith adds two lines to a full queue
+        queue.setNeverBlock(true);
+        queue.setMaxFlushTime(FLUSH_MILLIS_MAX);
+        queue.addAppender(writer);
+        queue.start();
+    }
+
+    long droppedLines() {
+        return dropped.get();
+    }
+
+    byte[] line(String caller, Level level, String message) {
+        LoggingEvent event = new LoggingEvent();
+        event.setLoggerName(caller);
+        event.setLevel(level);
+        event.setMessage(message);
+        event.setInstant(Instant.now());
+        return encoder.encode(event);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        offer(encoder.encode(event)); // without the lock, because the text of an argument may need other locks
+    }
+
+    private synchronized void offer(byte[] line) {
+        // A gap lasts until half of the queue is free, or a slow reader would get a warning with every line.
+        if (queuedBytes.get() + weight(line) > (dropped.get() > reportedDrops ? BYTES_MAX / 2 : BYTES_MAX)) {
+            dropped.incrementAndGet();
+        } else {
+            reportDrops();
+            enqueue(line);
+        }
+    }
+
+    /** Writes the queued lines and then these bytes. Gives up after a few seconds, because a process must be able to exit. */
+    synchronized void stopWith(byte[] last) {
+        if (isStarted()) {
+            super.stop();
+            reportDrops();
+            enqueue(last);
+            queue.stop();
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopWith(new byte[0]);
+    }
+
+    private void reportDrops() {
+        long count = dropped.get() - reportedDrops;
+        if (count > 0) {
+            reportedDrops += count;
+            enqueue(line(
+                    Logging.class.getName(),
+                    Level.WARN,
+                    "dropped " + count + " log lines, because stderr was read too slowly"));
+        }
+    }
+
+    private void enqueue(byte[] line) {
+        queuedBytes.addAndGet(weight(line));
+        queue.doAppend(line);
+    }
+
+    private static int weight(byte[] line) {
+        return Math.max(LINE_BYTES_MIN, line.length);
+    }
+}

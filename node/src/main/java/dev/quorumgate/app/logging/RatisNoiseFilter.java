@@ -1,0 +1,39 @@
+package dev.quorumgate.app.logging;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
+import dev.quorumgate.cluster.model.FencingState;
+import java.util.List;
+
+/**
+ * Hides the warnings of Ratis that accompany a silent member, a change of the leader, a pause or a catch-up. Other lines report those events. A
+ * warning that adds a cause, such as an unknown host or a rejected certificate, passes.
+ */
+final class RatisNoiseFilter extends Filter<ILoggingEvent> {
+    private static final List<String> PHRASES = List.of(
+            "Follower failed (request=null",
+            "APPEND_ENTRIES onError",
+            "appendEntries, errorCount=",
+            "received INCONSISTENCY reply",
+            "received NOT_LEADER reply",
+            " < currentTerm = ",
+            "lastRpcResponseTime=",
+            "is interrupted: java.lang.InterruptedException",
+            "Failed to resetClient",
+            "Unexpected long sleep",
+            "Timed out gracefully shutting down connection",
+            "CANCELLED: RST_STREAM",
+            "UNAVAILABLE: Network closed",
+            "UNAVAILABLE: Channel shutdown",
+            "Connection refused",
+            FencingState.OUT_OF_SERVICE);
+
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+        return DuplicateWarningFilter.isWarningOfRatis(event)
+                        && PHRASES.stream().anyMatch(String.valueOf(event.getFormattedMessage())::contains)
+                ? FilterReply.DENY
+                : FilterReply.NEUTRAL;
+    }
+}

@@ -1,0 +1,24 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.gateway.rules.AccessUserCheck;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.view.StateView;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns at the start of a node that lacks the users of the access rules, which it gets from the cluster or from a backup. */
+public final class MissingUsersCheck {
+    private static final Logger logger = LoggerFactory.getLogger(MissingUsersCheck.class);
+
+    private MissingUsersCheck() {}
+
+    public static void warn(String node, StateView view, WebConfigFile webConfig) {
+        AccessUserCheck.of(view.rules().document())
+                .problems(Map.of(
+                        node, HostDiagnosticsCollector.logins(webConfig.state().config())))
+                .stream()
+                .filter(AccessUserCheck.Problem::locksOut)
+                .forEach(problem -> logger.warn("the access rules lock clients out: {}", problem.sentence()));
+    }
+}

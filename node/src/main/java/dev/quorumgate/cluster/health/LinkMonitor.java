@@ -1,0 +1,67 @@
+package dev.quorumgate.cluster.health;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.FencingState.Impairment;
+import dev.quorumgate.cluster.model.QuorumSafety;
+import dev.quorumgate.cluster.reports.MemberStatus;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.Closeable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Watches the links to the other members. A link has two ends, so this node is at fault only if its good links make no majority. For one thread. */
+final class LinkMonitor implements Closeable {
+    private final NodeId self;
+    private final Function<String, LinkProbe> newProbe;
+    private final Map<Member, LinkProbe> probes = new HashMap<>();
+
+    LinkMonitor(NodeId self, Function<String, LinkProbe> newProbe) {
+        this.self = self;
+        this.newProbe = newProbe;
+    }
+
+    Optional<Impairment> tick(List<MemberStatus> others, int voters) {
+        List<Member> members = others.stream().map(MemberStatus::member).toList();
+        probes.forEach((member, probe) -> {
+            if (!members.contains(member)) {
+                probe.close();
+            }
+        });
+        probes.keySet().retainAll(members);
+        others.forEach(other -> probe(other).tick(other.answers()));
+        List<String> cut = others.stream()
+                .filter(other -> other.isVoter() && cannotReachThisNode(other))
+                .map(voter -> voter.member().name())
+                .toList();
+        return cut.isEmpty() || voters - cut.size() >= QuorumSafety.majorityOf(voters)
+                ? Optional.empty()
+                : Optional.of(Impairment.forwardingPushes(String.join(" and ", cut) + " cannot reach its admin port"));
+    }
+
+    Set<NodeId> unreachable(List<MemberStatus> others) {
+        return others.stream()
+                .filter(other -> probe(other).isCut())
+                .map(other -> other.member().id())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Right after a partition or a start, a member's report may be outdated. */
+    private boolean cannotReachThisNode(MemberStatus other) {
+        return other.nowNanos() - other.steadySinceNanos() > MemberStatus.RECENT.toNanos()
+                && other.recent().filter(report -> report.cannotReach(self)).isPresent();
+    }
+
+    private LinkProbe probe(MemberStatus other) {
+        return probes.computeIfAbsent(other.member(), member -> newProbe.apply(member.adminAddress()));
+    }
+
+    @Override
+    public void close() {
+        probes.values().forEach(LinkProbe::close);
+    }
+}

@@ -1,0 +1,10 @@
+package dev.quorumgate.cluster.log;
+
+/** The command is not in the log and will not be, because its client has stopped waiting. */
+public final class CommandAbandonedException extends NotAppendedException {
+    private static final long serialVersionUID = 1L;
+
+    public CommandAbandonedException() {
+        super("the client closed its connection before the request could be appended to the Raft log");
+    }
+}

@@ -1,0 +1,133 @@
+package dev.quorumgate.cluster.log;
+
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Backlog;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * Carries out a command that may take several log entries, and waits until it is complete. Pushes are applied between the steps. A command with
+ * grouping keys or series is sent in parts, and a restore of series is repeated. Any other command leaves its work in the {@link Backlog}, and is resumed. For one use.
+ */
+public final class MultiEntryCommandRunner {
+    private static final int ITEMS_MAX = 500;
+    private static final int PART_BYTES_MAX = 32 << 10;
+
+    private final Command command;
+    private final int itemCount;
+    private final Function<Command, CompletableFuture<Outcome>> appendLater;
+
+    // The steps follow each other, so one thread at a time uses these.
+    private OptionalLong id = OptionalLong.empty();
+    private int itemsDone;
+    private int itemsSent;
+    private Outcome soFar;
+
+    private MultiEntryCommandRunner(Command command, Function<Command, CompletableFuture<Outcome>> appendLater) {
+        this.command = command;
+        this.itemCount = command instanceof Command.InParts many ? many.itemCount() : 0;
+        this.appendLater = appendLater;
+        this.soFar = command instanceof Command.Restore ? Outcome.Restored.NOTHING : Outcome.ACCEPTED;
+    }
+
+    /**
+     * Returns the outcome of the whole command, or an exception of {@link CommandLog#append}.
+     *
+     * @param appendFirst appends the first step, before which the command has no effect
+     * @param appendLater appends the other steps, which are needed even if the client has left
+     */
+    public static CompletableFuture<Outcome> run(
+            Command command,
+            Function<Command, CompletableFuture<Outcome>> appendFirst,
+            Function<Command, CompletableFuture<Outcome>> appendLater) {
+        if (command instanceof Command.Restore restore && restore.keys().isEmpty()) {
+            return CompletableFuture.completedFuture(Outcome.Restored.NOTHING);
+        }
+        MultiEntryCommandRunner steps = new MultiEntryCommandRunner(command, appendLater);
+        return appendFirst.apply(steps.nextPart()).thenCompose(steps::continueAfter);
+    }
+
+    private Command nextPart() {
+        if (!(command instanceof Command.InParts many)) {
+            return id.isPresent() && !(command instanceof Command.RestoreSeries)
+                    ? new Command.Resume(id.getAsLong())
+                    : command;
+        }
+        int end = itemsDone;
+        for (long bytes = 0; end < itemCount && end - itemsDone < ITEMS_MAX && bytes < PART_BYTES_MAX; end++) {
+            bytes += many.bytesOf(end);
+        }
+        itemsSent = end - itemsDone;
+        return many.part(itemsDone, end, id);
+    }
+
+    private CompletableFuture<Outcome> continueAfter(Outcome outcome) {
+        if (outcome instanceof Outcome.Unfinished unfinished) {
+            id = OptionalLong.of(id.orElse(unfinished.id()));
+            itemsDone += unfinished.keysDone();
+            soFar = sum(soFar, unfinished.soFar());
+        } else if (outcome instanceof Outcome.Accepted
+                || outcome instanceof Outcome.Restored
+                || outcome instanceof Outcome.SeriesChanged) {
+            itemsDone += itemsSent;
+            soFar = sum(soFar, outcome);
+            if (itemsDone == itemCount) {
+                return CompletableFuture.completedFuture(soFar);
+            }
+        } else if (outcome instanceof Outcome.Rejected rejected
+                && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
+            Outcome.Rejected refusal = new Outcome.Rejected(
+                    rejected.cause(),
+                    rejected.reason() + "; before that, it was applied to " + progress(),
+                    rejected.position());
+            return CompletableFuture.completedFuture(
+                    soFar instanceof Outcome.SeriesChanged changed ? new Outcome.Stopped(changed, refusal) : refusal);
+        } else {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        return appendLater
+                .apply(nextPart())
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(interrupted(failure)))
+                .thenCompose(this::continueAfter);
+    }
+
+    private String progress() {
+        return soFar instanceof Outcome.SeriesChanged changed
+                ? changed.series() + " series"
+                : itemsDone + " of " + itemCount + " groups";
+    }
+
+    private static Outcome sum(Outcome earlier, Outcome later) {
+        if (earlier instanceof Outcome.Restored first && later instanceof Outcome.Restored second) {
+            return first.plus(second);
+        }
+        if (earlier instanceof Outcome.SeriesChanged first && later instanceof Outcome.SeriesChanged second) {
+            return first.plus(second);
+        }
+        if (earlier instanceof Outcome.Accepted first
+                && later instanceof Outcome.Accepted second
+                && first.deletedGroups() > 0) {
+            return Outcome.Accepted.deleted(
+                    first.deletedGroups() + second.deletedGroups(),
+                    Hint.NotRestorable.in(first) + Hint.NotRestorable.in(second));
+        }
+        return later;
+    }
+
+    /** A command that has begun must not be reported as one without an effect. A restore can simply be repeated. */
+    private Throwable interrupted(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (command instanceof Command.Restore) {
+            return cause;
+        }
+        return new OutcomeUnknownException((itemCount == 0 && !(command instanceof Command.RestoreSeries)
+                        ? "the operation has started, and the cluster will complete it automatically as soon as possible: "
+                        : "it was applied to at least " + progress() + "; send it again for the others: ")
+                + cause.getMessage());
+    }
+}

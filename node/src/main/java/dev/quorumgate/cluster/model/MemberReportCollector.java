@@ -1,0 +1,46 @@
+package dev.quorumgate.cluster.model;
+
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks all members for their reports, for somebody who waits for a page. A member that hangs delays only the first survey: later ones still ask it,
+ * but hardly wait until it has answered once more. Thread-safe.
+ */
+public final class MemberReportCollector {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final long SILENT_TIMEOUT_MILLIS = 30;
+
+    private final ClusterView.Asking asking;
+    private final Map<NodeId, Throwable> silent = new ConcurrentHashMap<>();
+
+    public MemberReportCollector(ClusterView.Asking asking) {
+        this.asking = asking;
+    }
+
+    /** Does not fail; any thread may complete the result. */
+    public CompletableFuture<ClusterView> of(ClusterConfiguration members) {
+        silent.keySet().removeIf(id -> !members.has(id));
+        return ClusterView.gather(members, this::ask, TIMEOUT);
+    }
+
+    private CompletableFuture<NodeReport> ask(Member member, Duration timeout) {
+        Throwable before = silent.get(member.id());
+        CompletableFuture<NodeReport> answer = asking.ask(member, timeout).whenComplete((report, failure) -> {
+            if (failure == null) {
+                silent.remove(member.id());
+            } else {
+                silent.put(member.id(), failure);
+            }
+        });
+        return before == null
+                ? answer
+                : answer.copy()
+                        .orTimeout(SILENT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .exceptionallyCompose(any -> CompletableFuture.failedFuture(before));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quorumgate.cluster.peer;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.common.grpc.CallFailure;
+import dev.quorumgate.proto.peer.GreetReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Finds out, before a {@link InitialBootstrap}, whether the listed members have a cluster already. One member of it is proof enough. That there is
+ * none is only certain when all have answered.
+ */
+public final class ClusterDiscovery {
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PAUSE = Duration.ofMillis(300);
+
+    private final List<Member> others;
+    private final Function<Member, CompletableFuture<GreetReply>> greeting;
+
+    public ClusterDiscovery(InitialMembers members, BootstrapHandshake handshake, PeerClient client) {
+        this.others = members.except(handshake.identity().node());
+        this.greeting = member -> client.greet(member.adminAddress(), handshake.request(), ASK_TIMEOUT);
+    }
+
+    /**
+     * Returns whether a cluster has begun without this data folder.
+     *
+     * @param needsWelcome whether to wait also for members that are new but disagree. They may be about to join, or to restore a backup
+     * @param progress called with what it waits for, each time that changes
+     */
+    public boolean findsCluster(boolean needsWelcome, Consumer<String> progress) throws InterruptedException {
+        String reported = "";
+        while (true) {
+            List<CompletableFuture<GreetReply>> asked =
+                    others.stream().map(greeting).toList();
+            List<String> awaited = new ArrayList<>();
+            for (int i = 0; i < others.size(); i++) {
+                String who = others.get(i).name() + " at " + others.get(i).adminAddress();
+                try {
+                    GreetReply answer = asked.get(i).get();
+                    boolean isWelcome = answer.getVerdict() == GreetReply.Verdict.WELCOME;
+                    if (!isWelcome && answer.getStage() != GreetReply.Stage.BEGINNING) {
+                        return true;
+                    }
+                    if (!isWelcome && needsWelcome) {
+                        awaited.add(who + " (" + disagreement(answer) + ")");
+                    }
+                } catch (ExecutionException e) {
+                    awaited.add(who + " (" + CallFailure.explain(e) + ")");
+                }
+            }
+            if (awaited.isEmpty()) {
+                return false;
+            }
+            String waiting = "bootstrap is waiting for " + String.join(" and ", awaited);
+            if (!waiting.equals(reported)) {
+                progress.accept(waiting);
+                reported = waiting;
+            }
+            Thread.sleep(PAUSE.toMillis());
+        }
+    }
+
+    private static String disagreement(GreetReply answer) {
+        return switch (answer.getVerdict()) {
+            case OTHER_INCARNATION ->
+                "it has recorded a different data directory for this node; if this cluster has never worked, empty all data directories";
+            case OTHER_NODE -> "it has the same name as this node";
+            default ->
+                answer.getInitialMembers().isEmpty()
+                        ? "it is waiting to join a cluster"
+                        : "it has a different --backup.restore-from, or a different member list: "
+                                + answer.getInitialMembers()
+                                + "; a node that has restored a wrong file needs an empty data directory";
+        };
+    }
+}

@@ -1,0 +1,112 @@
+package dev.quorumgate.cluster.peer;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.RejoinInstructions;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.proto.peer.GreetReply;
+import dev.quorumgate.storage.folder.DataDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * The start of a member that has taken part before. Its data folder may be an old copy, from an earlier cluster of the same
+ * members. So it asks the others, once and before Raft starts, whether they know it by this folder.
+ *
+ * <p>If that cluster has another id, there is no danger, since Ratis keeps the two apart. Then only a member that a majority
+ * has confirmed counts: a single node with a wrong folder must not prevent the others from starting. Clusters of the first
+ * versions, and clusters that were restored twice from the same backup, can have the same id. Then any contradiction counts.
+ */
+final class RejoinCheck {
+    /** A machine that is switched off does not refuse connections, and costs all of this time if no other member answers. */
+    static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+
+    private static final Duration FURTHER_ANSWERS = Duration.ofMillis(300);
+
+    private final DataDirectory.Identity self;
+    private final Function<Member, CompletableFuture<GreetReply>> greeting;
+
+    /** @param greeting greets a member */
+    RejoinCheck(DataDirectory.Identity self, Function<Member, CompletableFuture<GreetReply>> greeting) {
+        this.self = self;
+        this.greeting = greeting;
+    }
+
+    /**
+     * @throws IOException if the data folder does not belong to the cluster of {@code others}
+     */
+    void run(List<Member> others) throws IOException, InterruptedException {
+        Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
+        others.forEach(member -> asked.put(member, greeting.apply(member)));
+        awaitAnswers(List.copyOf(asked.values()));
+        for (Map.Entry<Member, CompletableFuture<GreetReply>> each : asked.entrySet()) {
+            Optional<GreetReply> answer = answerOf(each.getValue());
+            if (answer.isPresent()) {
+                refuseIfContradicted(each.getKey(), answer.get());
+            }
+        }
+    }
+
+    private static void awaitAnswers(List<CompletableFuture<GreetReply>> asked) throws InterruptedException {
+        CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Boolean> first = new CompletableFuture<>();
+        for (CompletableFuture<GreetReply> each : asked) {
+            Futures.whenDone(each, (answer, failure) -> {
+                if (answer != null) {
+                    first.complete(true);
+                }
+            });
+        }
+        Futures.whenDone(all, (done, failure) -> first.complete(false));
+        await(first, FIRST_ANSWER);
+        await(all, FURTHER_ANSWERS);
+    }
+
+    private static void await(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
+        try {
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // absent or slow members do not delay the start
+        }
+    }
+
+    private static Optional<GreetReply> answerOf(CompletableFuture<GreetReply> asked) {
+        return asked.isDone() && !asked.isCompletedExceptionally() ? Optional.of(asked.join()) : Optional.empty();
+    }
+
+    /** @throws IOException if {@code other} takes part in a cluster that this data folder does not belong to */
+    void refuseIfContradicted(Member other, GreetReply answer) throws IOException {
+        boolean isConfirmed = answer.getStage() == GreetReply.Stage.CONFIRMED;
+        // an older version does not report it; its cluster has the id of the greetings
+        String cluster = answer.getClusterId().isEmpty() ? self.greetingId() : answer.getClusterId();
+        boolean isSameId = cluster.equals(self.clusterId());
+        boolean knowsAnotherFolder = answer.getVerdict() == GreetReply.Verdict.OTHER_INCARNATION
+                && !answer.getIncarnation().isEmpty();
+        if (knowsAnotherFolder && (isSameId || isConfirmed)) {
+            throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " knows member '" + self.node()
+                    + "' by a different data directory (" + answer.getIncarnation() + ") than this one ("
+                    + self.incarnation() + "), which " + remedy(other));
+        }
+        boolean isOfTheSameMembers = answer.getInitialMembers().equals(self.initialMembers());
+        if (isConfirmed && !isSameId && isOfTheSameMembers) {
+            throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " belongs to cluster " + cluster
+                    + ", and this data directory to cluster " + self.clusterId() + " with the same members: it "
+                    + remedy(other));
+        }
+    }
+
+    private String remedy(Member other) {
+        return "was probably copied or restored from an earlier cluster. Put back the data directory that '"
+                + self.node() + "' last used, or replace the member: "
+                + RejoinInstructions.steps(self.node(), other.adminAddress()) + ". If it is '" + other.name()
+                + "' that has the wrong data directory, stop that node first";
+    }
+}

@@ -1,0 +1,271 @@
+package dev.quorumgate.cluster.raft;
+
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.FencingState;
+import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.logfile.AppliedIndexFile;
+import dev.quorumgate.cluster.raft.logfile.LogCheck;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
+import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
+import dev.quorumgate.cluster.raft.ratis.RatisPeers;
+import dev.quorumgate.cluster.raft.ratis.RatisProperties;
+import dev.quorumgate.cluster.raft.ratis.RatisTls;
+import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
+import dev.quorumgate.cluster.raft.workaround.AppendReplyInterceptor;
+import dev.quorumgate.cluster.raft.workaround.RatisNameResolver;
+import dev.quorumgate.cluster.raft.workaround.VoteFileRepair;
+import dev.quorumgate.cluster.raft.workaround.RaftPortFilter;
+import dev.quorumgate.cluster.raft.workaround.VoteFile;
+import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
+import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts Ratis with the data folder. */
+final class RatisStarter {
+    private static final Logger logger = LoggerFactory.getLogger(RatisStarter.class);
+
+    private static final int FRAME_BYTES_MAX = 16;
+
+    private final UUID clusterId;
+    private final RaftSettings settings;
+    private final int entryBytesMax;
+
+    private final Supplier<GroupStateMachine> stateMachines;
+    private final Supplier<FencingState> participation;
+
+    private RatisStarter(
+            UUID clusterId,
+            RaftSettings settings,
+            Supplier<GroupStateMachine> stateMachines,
+            Supplier<FencingState> participation,
+            int largestEntryBytes) {
+        this.participation = participation;
+        this.stateMachines = stateMachines;
+        this.clusterId = clusterId;
+        this.settings = settings;
+        // The log may have entries from a time with a higher limit. Ratis counts the length and the checksum as well.
+        this.entryBytesMax = Math.max(settings.entryBytesMax(), largestEntryBytes + FRAME_BYTES_MAX);
+    }
+
+    /** A running server and its state machine. */
+    record Started(RaftServer server, GroupStateMachine stateMachine, VotingPeriod voting) {
+        void close() throws IOException {
+            stateMachine.expectClose();
+            server.close();
+        }
+    }
+
+    /** The log of a server that is created after its port; it is empty until then. */
+    private static final class OwnLog implements AppendReplyInterceptor.Log {
+        private final RaftGroupId groupId;
+        private final GroupStateMachine stateMachine;
+        private volatile @Nullable RaftServer server;
+
+        OwnLog(RaftGroupId groupId, GroupStateMachine stateMachine) {
+            this.groupId = groupId;
+            this.stateMachine = stateMachine;
+        }
+
+        @Override
+        public long committed() {
+            return index(RaftLog::getLastCommittedIndex);
+        }
+
+        @Override
+        public long flushed() {
+            return stateMachine.onDisk(index(RaftLog::getFlushIndex));
+        }
+
+        private long index(ToLongFunction<RaftLog> wanted) {
+            RaftServer started = server;
+            try {
+                return started == null
+                        ? -1
+                        : wanted.applyAsLong(started.getDivision(groupId).getRaftLog());
+            } catch (IOException e) {
+                return -1; // it was stopped
+            }
+        }
+    }
+
+    /**
+     * @param stateMachines creates one for each server, because a node that joins may have to start more than one
+     * @throws IOException if the port is in use, or the data folder is damaged or refuses access; the message says which
+     */
+    static Started start(
+            UUID clusterId,
+            RaftSettings settings,
+            Supplier<GroupStateMachine> stateMachines,
+            Supplier<FencingState> participation)
+            throws IOException {
+        RatisNameResolver.install();
+        int largest = LogCheck.run(
+                settings.storage(), clusterId.toString(), settings.self().id());
+        StoredConfiguration.restore(settings.storage(), clusterId.toString(), settings.self());
+        Path group = DataLayout.group(settings.storage(), clusterId.toString());
+        if (VoteFileRepair.isIn(group)) {
+            VoteFileRepair.repair(
+                    settings,
+                    group,
+                    OfflineRaftStorage.in(settings.storage(), clusterId.toString()).lastTerm());
+        }
+        RatisStarter start = new RatisStarter(clusterId, settings, stateMachines, participation, largest);
+        if (start.mayVote()) {
+            return start.once(RatisProperties.of(settings, start.entryBytesMax));
+        }
+        Started started = start.once(RatisProperties.ofListener(settings, start.entryBytesMax));
+        if (start.hasNoVote(started.server())) {
+            return started;
+        }
+        boolean isOutside = start.isOutside(started.server());
+        started.close();
+        if (isOutside && settings.joinState() == RaftSettings.JoinState.JOINING) {
+            // An earlier attempt to add this node was canceled, so its log names only other members. With that log
+            // Ratis would wait and never become a voter. Deleting it is safe: no leader counts this node before the
+            // entry that adds it, which the log does not have.
+            logger.info("discarding data that this node received before it became a member");
+            start.deleteLog();
+            return start.once(RatisProperties.ofListener(settings, start.entryBytesMax));
+        }
+        return start.once(RatisProperties.of(settings, start.entryBytesMax)); // the end of the log gives it a vote
+    }
+
+    private Started once(RaftProperties properties) throws IOException {
+        GroupStateMachine stateMachine = stateMachines.get();
+        OwnLog log = new OwnLog(groupId(), stateMachine);
+        RaftPortFilter port = new RaftPortFilter(
+                settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::waitsForItsVote);
+        VotingPeriod voting = new VotingPeriod(() -> participation.get().quorumSyncLatency());
+        // The transport reads this timeout once, for votes and other unary calls. Appenders read it later.
+        TimeDuration requestTimeout = RaftServerConfigKeys.Rpc.requestTimeout(properties);
+        RaftServerConfigKeys.Rpc.setRequestTimeout(
+                properties, requestTimeout.add(VotingPeriod.MAX.toSeconds(), TimeUnit.SECONDS));
+        RaftServer server = RaftServer.newBuilder()
+                .setServerId(RatisPeers.ratis(settings.self().id()))
+                .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
+                .setStateMachine(stateMachine)
+                .setProperties(BoundedAppenders.limitedIn(properties))
+                .setParameters(port.parameters(() -> participation.get().isAside(), voting))
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .build();
+        RaftServerConfigKeys.Rpc.setRequestTimeout(server.getProperties(), requestTimeout);
+        log.server = server;
+        Started started = new Started(server, stateMachine, voting);
+        try {
+            server.start();
+            voting.install(server.getDivision(groupId()), stateMachine.voteFile());
+            requireNoGap(server.getDivision(groupId()), stateMachine);
+            return started;
+        } catch (IOException | RuntimeException e) {
+            started.close();
+            throw exception(e);
+        }
+    }
+
+    /**
+     * The members for Ratis until its log or its copy of the configuration has them. For a node that joins, that is only the node itself as a
+     * listener, which neither votes nor asks for votes. Without any members, Ratis would leave the server in a state in which it can never become
+     * a voter.
+     *
+     * <p>Ratis 3.3.0 also returns to these members after a snapshot, until the log reaches the configuration that came with it. So a founder gets
+     * the stored ones: it may have begun alone.
+     */
+    private List<RaftPeer> initialPeers() throws IOException {
+        if (settings.founders().isEmpty()) {
+            return List.of(RatisPeers.listener(settings.self()));
+        }
+        ClusterConfiguration members = StoredConfiguration.read(settings.storage(), clusterId.toString())
+                .orElse(new ClusterConfiguration(-1, settings.founders().get().all(), List.of()));
+        return members.all().stream()
+                .map(member -> members.isVoter(member.id()) ? RatisPeers.ratis(member) : RatisPeers.listener(member))
+                .toList();
+    }
+
+    /** Whether this node has a vote from the start, as far as that is known before. */
+    private boolean mayVote() throws IOException {
+        return settings.founders().isPresent()
+                || settings.joinState() == RaftSettings.JoinState.MOVING
+                || StoredConfiguration.read(settings.storage(), clusterId.toString())
+                        .filter(members -> members.isVoter(settings.self().id()))
+                        .isPresent();
+    }
+
+    private boolean hasNoVote(RaftServer server) throws IOException {
+        DivisionInfo info = server.getDivision(groupId()).getInfo();
+        return info.getLifeCycleState() == LifeCycle.State.RUNNING && info.isListener();
+    }
+
+    /** Whether the log has a configuration without this node. */
+    private boolean isOutside(RaftServer server) throws IOException {
+        return server.getDivision(groupId())
+                        .getRaftConf()
+                        .getPeer(RatisPeers.ratis(settings.self().id()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                == null;
+    }
+
+    /** Without this check, Ratis would wait forever for the missing entries, and vote. */
+    private void requireNoGap(RaftServer.Division division, GroupStateMachine stateMachine) throws IOException {
+        long begin = division.getRaftLog().getStartIndex();
+        if (begin > stateMachine.applied().get() + 1) {
+            throw new IOException("the log in '" + DataLayout.raft(settings.storage()) + "' starts at index " + begin
+                    + ", the newest snapshot ends at " + stateMachine.applied().get() + ". "
+                    + DataLayout.SNAPSHOT_REMEDY);
+        }
+    }
+
+    /** Finds the message of a failed start, which Ratis wraps several times. */
+    private IOException exception(Throwable failure) {
+        Throwable deepest = failure;
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof IOException && each.getMessage() != null) {
+                return new IOException(each.getMessage(), failure);
+            }
+            deepest = each;
+        }
+        return new IOException(
+                "cannot replicate with the log in '" + DataLayout.raft(settings.storage()) + "': " + deepest, failure);
+    }
+
+    /** Deletes the log, and keeps the term and the vote. */
+    private void deleteLog() throws IOException {
+        Path group = DataLayout.group(settings.storage(), clusterId.toString());
+        new AppliedIndexFile(group).allowEmptyLog();
+        // This is deleted first: a configuration without a log and a snapshot would look like lost data.
+        StoredConfiguration.delete(group);
+        WorkingCopy.delete(DataLayout.snapshots(group));
+        try (Stream<Path> files = Files.list(DataLayout.current(group))) {
+            for (Path file : files.filter(each -> !each.endsWith(VoteFile.NAME)).toList()) {
+                WorkingCopy.delete(file);
+            }
+        }
+    }
+
+    private RaftGroupId groupId() {
+        return RaftGroupId.valueOf(clusterId);
+    }
+}

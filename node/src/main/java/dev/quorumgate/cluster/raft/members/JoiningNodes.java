@@ -1,0 +1,108 @@
+package dev.quorumgate.cluster.raft.members;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.JoiningNode;
+import dev.quorumgate.proto.peer.JoinReply;
+import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The leader's list of nodes that wait to be added. Such a node asks about once a second and leaves the list when it stops
+ * asking, so the list is not stored. Thread-safe.
+ */
+public final class JoiningNodes {
+    private static final Duration KEPT_FOR = Duration.ofSeconds(10);
+    private static final int COUNT_MAX = 100;
+
+    private final String clusterId;
+    private final Supplier<ClusterConfiguration> members;
+    private final LongSupplier nanoTime;
+
+    @GuardedBy("this")
+    private final Map<NodeId, JoiningNode> nodes = new LinkedHashMap<>();
+
+    public JoiningNodes(String clusterId, Supplier<ClusterConfiguration> members, LongSupplier nanoTime) {
+        this.clusterId = clusterId;
+        this.members = members;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Adds a node to the list, unless it is a member or cannot become one.
+     *
+     * @throws IllegalArgumentException if the request has an invalid id
+     */
+    public synchronized JoinReply join(JoinRequest request) {
+        if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
+            return refusal("its data directory belongs to cluster " + request.getClusterId() + ", and this is cluster "
+                    + clusterId + "; give it an empty --storage.path, or correct --cluster.join");
+        }
+        ClusterConfiguration now = members.get();
+        Member node = Member.of(request.getNode());
+        if (now.has(node.id())) {
+            nodes.remove(node.id());
+            return JoinReply.newBuilder().setMemberSince(now.index()).build();
+        }
+        if (request.getLogFormatMax() < LogFormat.NEWEST) {
+            return refusal("it reads log entries up to format " + request.getLogFormatMax()
+                    + ", and the log may contain format " + LogFormat.NEWEST + "; upgrade it");
+        }
+        removeSilent();
+        // A node that was restarted has the same address and a new id.
+        nodes.values().removeIf(other -> other.node().toString().equals(node.toString()));
+        if (nodes.size() >= COUNT_MAX && !nodes.containsKey(node.id())) {
+            return refusal(COUNT_MAX + " other nodes are waiting to be added; stop some of them");
+        }
+        Optional<NodeId> previousId =
+                Optional.of(request.getFormerly()).filter(id -> !id.isEmpty()).map(NodeId::of);
+        nodes.put(node.id(), new JoiningNode(node, previousId, request.getReady(), nanoTime.getAsLong()));
+        return JoinReply.newBuilder()
+                .setWaiting(JoinReply.Waiting.newBuilder()
+                        .setClusterId(clusterId)
+                        .addAllMembers(now.all().stream().map(Member::toMessage).toList())
+                        .setNextStep(commandToAdd(node, previousId, now)))
+                .build();
+    }
+
+    private static JoinReply refusal(String reason) {
+        return JoinReply.newBuilder().setRefused(reason).build();
+    }
+
+    /** A node that has moved may already have lost its old place, if its replacement was interrupted. */
+    private static String commandToAdd(Member node, Optional<NodeId> previousId, ClusterConfiguration now) {
+        String command =
+                "quorumgate " + JoiningNode.commandFor(node, previousId.isPresent() ? List.of(node) : now.all());
+        boolean isNameTaken = previousId.isEmpty()
+                && now.all().stream()
+                        .anyMatch(member -> member.name().equals(node.name())
+                                && !member.host().equals(node.host()));
+        return isNameTaken
+                ? command
+                        + " (an additional member needs a different --cluster.node-id and an empty data directory instead)"
+                : command;
+    }
+
+    public synchronized List<JoiningNode> all() {
+        removeSilent();
+        ClusterConfiguration now = members.get();
+        return nodes.values().stream()
+                .filter(each -> !now.has(each.node().id()))
+                .toList();
+    }
+
+    @GuardedBy("this")
+    private void removeSilent() {
+        long now = nanoTime.getAsLong();
+        nodes.values().removeIf(each -> now - each.heardNanos() > KEPT_FOR.toNanos());
+    }
+}

@@ -1,0 +1,320 @@
+package dev.quorumgate.cluster.raft.ratis;
+
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.raft.base.LeaderLog;
+import dev.quorumgate.cluster.raft.base.Leadership;
+import dev.quorumgate.proto.admin.NodeReport.Follower;
+import dev.quorumgate.proto.peer.IsMemberReply;
+import dev.quorumgate.storage.codec.Proposal;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
+
+/** The Raft group of this node in Ratis. Thread-safe. */
+public final class RatisDivision implements Leadership, LeaderLog {
+    private volatile LogSyncTimes syncTimes = LogSyncTimes.NONE;
+    private final RaftServer server;
+    private final RaftGroupId groupId;
+    private final RaftServer.Division division;
+
+    public RatisDivision(RaftServer server, RaftGroupId groupId) throws IOException {
+        this.server = server;
+        this.groupId = groupId;
+        this.division = server.getDivision(groupId);
+    }
+
+    public RaftGroupId groupId() {
+        return groupId;
+    }
+
+    public RaftPeerId id() {
+        return division.getId();
+    }
+
+    /** Whether Ratis is running. The role does not show that: a closed division keeps its last one. */
+    public boolean isRunning() {
+        return server.getLifeCycleState() == LifeCycle.State.RUNNING
+                && info().getLifeCycleState() == LifeCycle.State.RUNNING
+                && division.getRaftLog().isOpened();
+    }
+
+    @Override
+    public NodeId self() {
+        return RatisPeers.of(division.getId());
+    }
+
+    @Override
+    public boolean isReadyLeader() {
+        return isRunning() && info().isLeader() && info().isLeaderReady();
+    }
+
+    @Override
+    public long term() {
+        return info().getCurrentTerm();
+    }
+
+    @Override
+    public long commitIndex() {
+        return division.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** The last log index that is on this node's disk. */
+    public long flushedIndex() {
+        return division.getRaftLog().getFlushIndex();
+    }
+
+    public Optional<Long> termIfRunning() {
+        return isRunning() ? Optional.of(term()) : Optional.empty();
+    }
+
+    /** Like {@link #leader}, but without a leader while this node does not take part. */
+    public Optional<Member> leaderIfRunning() {
+        return isRunning() ? leader() : Optional.empty();
+    }
+
+    /** The leader according to this node, which may be the node itself. */
+    public Optional<Member> leader() {
+        RaftPeerId leader = info().getLeaderId();
+        RaftPeer peer = leader == null ? null : raftConfiguration().getPeer(leader);
+        return Optional.ofNullable(peer).map(RatisPeers::member);
+    }
+
+    @Override
+    public List<Member> voters() {
+        return RatisPeers.members(raftConfiguration().getCurrentPeers());
+    }
+
+    @Override
+    public List<Member> previousVoters() {
+        Collection<RaftPeer> previous = raftConfiguration().getPreviousPeers();
+        return previous == null ? List.of() : RatisPeers.members(previous);
+    }
+
+    public CompletableFuture<RaftClientReply> submit(RaftClientRequest request) {
+        try {
+            return server.submitClientRequestAsync(request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> append(Proposal entry) {
+        try {
+            RaftClientRequest request = RaftClientRequest.newBuilder()
+                    .setClientId(ClientId.valueOf(UnsafeByteOperations.unsafeWrap(
+                            entry.id().clientId().toByteArray())))
+                    .setServerId(id())
+                    .setGroupId(groupId)
+                    .setCallId(entry.id().callId())
+                    .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.entry())))
+                    .setType(RaftClientRequest.writeRequestType())
+                    .build();
+            // The server would pass the request to a pool of threads, and wait for it.
+            return ((RaftClientAsynchronousProtocol) division)
+                    .submitClientRequestAsync(request)
+                    .thenCompose(RatisDivision::logIndex);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static CompletableFuture<Long> logIndex(RaftClientReply reply) {
+        return reply.isSuccess()
+                ? CompletableFuture.completedFuture(reply.getLogIndex())
+                : CompletableFuture.failedFuture(reply.getException());
+    }
+
+    /** The lowest commit index of this node and the members from which it has heard. */
+    public long lowestCommitIndex() {
+        return division.getCommitInfos().stream()
+                .mapToLong(CommitInfoProto::getCommitIndex)
+                .min()
+                .orElseThrow();
+    }
+
+    public long appliedIndex() {
+        return info().getLastAppliedIndex();
+    }
+
+    /** Deletes the segments of the log that end at {@code index} or earlier. */
+    public CompletableFuture<Long> forgetLog(long index) {
+        return division.getRaftLog().purge(index);
+    }
+
+    public RaftStatus status(long appliedIndex) {
+        SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+        return new RaftStatus(
+                role(),
+                leader().map(Member::name),
+                term(),
+                commitIndex(),
+                appliedIndex,
+                snapshot == null ? -1 : snapshot.getIndex(),
+                members());
+    }
+
+    /** The newest configuration in the log, which may not be committed yet. */
+    public ClusterConfiguration members() {
+        RaftConfiguration now = raftConfiguration();
+        return new ClusterConfiguration(
+                now.getLogEntryIndex(),
+                RatisPeers.members(now.getCurrentPeers()),
+                RatisPeers.members(now.getCurrentPeers(RaftPeerRole.LISTENER)),
+                previousVoters());
+    }
+
+    /** Whether no membership change is in progress. */
+    public boolean isStable() {
+        return raftConfiguration().getPreviousPeers().isEmpty()
+                && raftConfiguration().getPreviousPeers(RaftPeerRole.LISTENER).isEmpty();
+    }
+
+    /** Whether this node is a member by a committed configuration and no membership change is in progress. */
+    public boolean isMember() {
+        ClusterConfiguration members = members();
+        return isStable() && members.index() >= 0 && members.index() <= commitIndex() && members.has(self());
+    }
+
+    /** Whether a node is a member by the newest configuration, if that is committed. */
+    public Optional<IsMemberReply> isMember(NodeId id) {
+        ClusterConfiguration members = members();
+        return isStable() && members.index() >= 0 && members.index() <= commitIndex()
+                ? Optional.of(IsMemberReply.newBuilder()
+                        .setMember(members.has(id))
+                        .setConfigurationIndex(members.index())
+                        .build())
+                : Optional.empty();
+    }
+
+    /** The time since this node last heard from the leader; zero if it leads, empty if it knows no leader. */
+    public Optional<Duration> leaderSilence() {
+        if (leader().isEmpty()) {
+            return Optional.empty();
+        }
+        RoleInfoProto role = info().getRoleInfoProto();
+        return Optional.of(
+                role.hasFollowerInfo()
+                        ? Duration.ofMillis(
+                                role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs())
+                        : Duration.ZERO);
+    }
+
+    /** Whether Ratis has started and waits until other members add this node. */
+    public boolean isStarting() {
+        return info().getLifeCycleState() == LifeCycle.State.STARTING;
+    }
+
+    /** The last index in the log; -1 for none. */
+    public long lastIndex() {
+        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        return last == null ? -1 : last.getIndex();
+    }
+
+    /** The other members as this node sees them; empty unless it leads. */
+    public List<Follower> followers() {
+        if (!isReadyLeader()) {
+            return List.of();
+        }
+        List<ServerRpcProto> members = info().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+        long[] held = info().getFollowerMatchIndices();
+        if (members.size() != held.length) {
+            return List.of(); // the members are just being changed; otherwise both lists have the same order
+        }
+        long last = lastIndex();
+        List<Follower> followers = new ArrayList<>();
+        for (int i = 0; i < held.length; i++) {
+            followers.add(Follower.newBuilder()
+                    .setPeerId(members.get(i).getId().getId().toStringUtf8())
+                    .setLagEntries(Math.max(0, last - held[i]))
+                    .setSilenceMillis(members.get(i).getLastRpcElapsedTimeMs())
+                    .build());
+        }
+        return followers;
+    }
+
+    /**
+     * The other members, each with whether Ratis has not heard from it for this time although it should. A leader hears from
+     * all others, and the others hear from the leader.
+     */
+    public Map<Member, Boolean> othersWithSilence(Duration timeout) {
+        Predicate<NodeId> isInContact = info().isLeader()
+                ? info().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                        .filter(each -> each.getLastRpcElapsedTimeMs() <= timeout.toMillis())
+                        .map(each -> NodeId.of(each.getId().getId().toStringUtf8()))
+                        .collect(Collectors.toSet())::contains
+                : id -> leaderSilence()
+                        .filter(silence -> silence.compareTo(timeout) <= 0)
+                        .isPresent();
+        return members().all().stream()
+                .filter(member -> !member.id().equals(self()))
+                .collect(Collectors.toMap(member -> member, member -> !isInContact.test(member.id())));
+    }
+
+    /** Closes all connections to another member. Ratis opens new ones with the next message. */
+    public void reconnect(NodeId id) {
+        // Ratis would wait up to 10 s for unanswered calls, unless its thread is interrupted
+        Thread.currentThread().interrupt();
+        try {
+            server.getServerRpc()
+                    .handleException(RatisPeers.ratis(id), new IOException("the connection is dead"), true);
+        } finally {
+            Thread.interrupted();
+        }
+    }
+
+    public LogSyncTimes logSyncTimes() {
+        syncTimes = syncTimes.updated(division.getMemberId().toString());
+        return syncTimes;
+    }
+
+    private RaftStatus.Role role() {
+        if (!isRunning()) {
+            return RaftStatus.Role.NONE;
+        }
+        return switch (info().getCurrentRole()) {
+            case LEADER -> RaftStatus.Role.LEADER;
+            case FOLLOWER -> RaftStatus.Role.FOLLOWER;
+            case LISTENER -> RaftStatus.Role.NON_VOTER;
+            case CANDIDATE -> RaftStatus.Role.CANDIDATE;
+            case UNRECOGNIZED -> RaftStatus.Role.NONE;
+        };
+    }
+
+    private DivisionInfo info() {
+        return division.getInfo();
+    }
+
+    private RaftConfiguration raftConfiguration() {
+        return division.getRaftConf();
+    }
+}

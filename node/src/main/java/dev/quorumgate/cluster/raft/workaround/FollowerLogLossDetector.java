@@ -1,0 +1,46 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import dev.quorumgate.cluster.raft.ratis.PrivateField;
+import dev.quorumgate.storage.folder.NodeId;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that a follower lacks entries that it has acknowledged, as after a restore of its disk from an older image. Ratis never lowers a
+ * match index, and ignores the follower's position until it has a new entry to send. Forgetting a match index is always safe. Thread-safe.
+ */
+final class FollowerLogLossDetector {
+    /** Fewer rejections may be old responses that an acknowledgement has overtaken. */
+    private static final int REJECTIONS = 8;
+
+    private static final Logger logger = LoggerFactory.getLogger(FollowerLogLossDetector.class);
+
+    private final FollowerInfo follower;
+    private long doubtedIndex = RaftLog.INVALID_LOG_INDEX;
+    private int rejections;
+
+    FollowerLogLossDetector(FollowerInfo follower) {
+        this.follower = follower;
+    }
+
+    /** Records a rejection in which the follower asks for the log from this index on. */
+    synchronized void rejected(long nextIndex) {
+        long matchIndex = follower.getMatchIndex();
+        if (nextIndex > matchIndex) {
+            return;
+        }
+        rejections = matchIndex == doubtedIndex ? rejections + 1 : 1;
+        doubtedIndex = matchIndex;
+        if (rejections >= REJECTIONS) {
+            rejections = 0;
+            logger.warn(
+                    "{} lacks log entries that it has acknowledged; sending them again",
+                    NodeId.of(follower.getId().toString()).name());
+            ((RaftLogIndex) PrivateField.of(follower, "matchIndex"))
+                    .setUnconditionally(RaftLog.INVALID_LOG_INDEX, change -> {});
+        }
+    }
+}

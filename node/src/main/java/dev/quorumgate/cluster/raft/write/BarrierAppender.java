@@ -1,0 +1,42 @@
+package dev.quorumgate.cluster.raft.write;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.raft.ratis.RatisDivision;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.codec.Proposal;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.rpc.CallId;
+
+/**
+ * Appends marks to the log: entries without a command. A mark that can be committed shows that the cluster works. Each node keeps its view as
+ * of the last mark, so views can be compared while pushes continue. Thread-safe.
+ */
+public final class BarrierAppender {
+    private static final byte[] MARK = CommandCodec.encode(List.of());
+
+    private final RatisDivision division;
+    private final ByteString clientId = Proposal.newClientId();
+
+    public BarrierAppender(RatisDivision division) {
+        this.division = division;
+    }
+
+    /**
+     * Appends a mark if this node leads.
+     *
+     * @return its log index, once it is applied here; or {@link NotLeaderException}, or {@link NodeException} if the outcome
+     *     is unknown
+     */
+    public CompletableFuture<Long> append() {
+        if (!division.isReadyLeader()) {
+            return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
+        }
+        return division.append(new Proposal(new Proposal.Id(clientId, CallId.getAndIncrement()), MARK))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        new NodeException(String.valueOf(Futures.cause(failure).getMessage()))));
+    }
+}

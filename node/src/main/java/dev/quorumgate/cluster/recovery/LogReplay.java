@@ -1,0 +1,169 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.raft.logfile.OfflineLog;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
+import dev.quorumgate.cluster.raft.logfile.PartialEntry;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.storage.rocks.CorruptStoreException;
+import dev.quorumgate.storage.rocks.NewerFormatException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The data that a node would have if all entries of its log were committed. It is created like at a start of the node: from the
+ * newest usable snapshot and the log after it. Commands that cannot be applied are skipped and listed. Neither the snapshots
+ * nor the log change.
+ */
+final class LogReplay implements OfflineLog.Entries {
+    /** A check writes and loads the whole state, so it is too slow for each entry. */
+    private static final int ENTRIES_PER_CHECK = 64;
+
+    private final TemporaryStore store;
+    private final SkippingExecutor executor;
+    private final int pendingMax;
+    private final List<Batch> pending = new ArrayList<>();
+    private final List<String> damage = new ArrayList<>();
+    private StateView groups = StateView.EMPTY;
+    private LogPosition last = LogPosition.START;
+    private ClusterConfiguration configuration = ClusterConfiguration.NONE;
+
+    private LogReplay(TemporaryStore store, SkippingExecutor.Check check, int pendingMax) {
+        this.store = store;
+        this.executor = new SkippingExecutor(CommandExecutor::apply, check);
+        this.pendingMax = pendingMax;
+    }
+
+    /**
+     * Reads all data.
+     *
+     * @throws IOException if that is impossible, for example because an entry has a newer format, or because a snapshot cannot be
+     *     read for another reason than damage; the message has the reason
+     */
+    static LogReplay of(OfflineRaftStorage raft, String clusterId) throws IOException {
+        return new LogReplay(new TemporaryStore(raft.live(), clusterId), view -> {}, 1).read(raft);
+    }
+
+    /** Like {@link #of}, and also skips the commands that leave a state that cannot be stored and loaded again. */
+    static LogReplay storable(OfflineRaftStorage raft, String clusterId) throws IOException {
+        LogReplay replay = of(raft, clusterId);
+        TemporaryStore store = replay.store;
+        try {
+            replay.groups = store.reload(replay::releaseGroups);
+            return replay;
+        } catch (CorruptStoreException | RuntimeException | StackOverflowError | AssertionError e) {
+            return new LogReplay(store, view -> store.reload(() -> view), ENTRIES_PER_CHECK).read(raft);
+        } catch (IOException e) {
+            return of(raft, clusterId); // a nearly full disk must not prevent a plan; a recovery checks what it writes
+        }
+    }
+
+    private StateView releaseGroups() {
+        StateView released = groups;
+        groups = StateView.EMPTY;
+        return released;
+    }
+
+    private LogReplay read(OfflineRaftStorage raft) throws IOException {
+        configuration = raft.appliedConfiguration().orElse(ClusterConfiguration.NONE);
+        loadNewestUsable(raft.snapshots());
+        raft.log().read(last, this).ifPresent(damage::add);
+        applyPending();
+        groups = groups.at(last.index());
+        return this;
+    }
+
+    private void loadNewestUsable(List<SnapshotFolder> snapshots) throws IOException {
+        for (SnapshotFolder snapshot : snapshots) {
+            try {
+                StateView loaded = store.load(snapshot.path());
+                requireIndex(snapshot, loaded);
+                groups = loaded;
+                last = snapshot.at();
+                return;
+            } catch (CorruptStoreException e) {
+                damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e.getMessage());
+            } catch (RuntimeException | StackOverflowError | AssertionError e) {
+                damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e);
+            } catch (NewerFormatException e) {
+                throw e; // an older snapshot would only be a guess about the data of a newer version
+            } catch (IOException e) {
+                throw new IOException(
+                        "cannot read snapshot '" + snapshot.path() + "': " + FileFailure.describe(e)
+                                + "; its content is unknown. Solve that problem, or use a copy of the directory; if the snapshot can never be read again, move it away",
+                        e);
+            }
+        }
+    }
+
+    /** RocksDB treats a folder without its main files as a new and empty store. */
+    private static void requireIndex(SnapshotFolder snapshot, StateView groups) throws CorruptStoreException {
+        if (groups.position().appliedIndex() != snapshot.at().index()) {
+            throw new CorruptStoreException(
+                    "it holds index " + groups.position().appliedIndex());
+        }
+    }
+
+    ApplyFaults faults() throws IOException {
+        return executor.faults(groups, Instant.now());
+    }
+
+    /** Returns the data as of {@link #last}. */
+    StateView groups() {
+        return groups;
+    }
+
+    /** Returns the last readable entry. */
+    LogPosition last() {
+        return last;
+    }
+
+    /** Returns the members according to the last entry that has a configuration. */
+    ClusterConfiguration configuration() {
+        return configuration;
+    }
+
+    /** Returns a sentence for each thing that is damaged or missing. */
+    List<String> damage() {
+        return List.copyOf(damage);
+    }
+
+    /** Writes all data to {@code target}, which must not exist. */
+    void checkpoint(Path target) throws IOException {
+        store.checkpoint(groups, last.term(), target);
+    }
+
+    @Override
+    public void batch(LogPosition at, PartialEntry entry) throws IOException {
+        entry.unreadable().forEach(each -> executor.add(SkippedCommand.of(entry.batch(), each.kind(), each.fault())));
+        pending.add(entry.batch());
+        if (pending.size() == pendingMax) {
+            applyPending();
+        }
+        last = at;
+    }
+
+    @Override
+    public void configuration(LogPosition at, ClusterConfiguration members) {
+        configuration = members.index() > configuration.index() ? members : configuration;
+        other(at);
+    }
+
+    @Override
+    public void other(LogPosition at) {
+        last = at;
+    }
+
+    private void applyPending() throws IOException {
+        groups = executor.apply(groups, pending);
+        pending.clear();
+    }
+}

@@ -1,0 +1,55 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Reads and writes views in the folder of the open database, which each start of a node creates again. It is deleted after each use. */
+final class TemporaryStore {
+    private final Path live;
+    private final String clusterId;
+
+    TemporaryStore(Path live, String clusterId) {
+        this.live = live;
+        this.clusterId = clusterId;
+    }
+
+    StateView load(Path snapshot) throws IOException {
+        try (GroupStore store = open(Optional.of(snapshot))) {
+            return store.load().groups();
+        } finally {
+            WorkingCopy.delete(live);
+        }
+    }
+
+    /** Writes a snapshot to {@code target}, which must not exist. */
+    void checkpoint(StateView view, long term, Path target) throws IOException {
+        try (GroupStore store = open(Optional.empty())) {
+            store.load();
+            store.checkpoint(view, term, target);
+        } finally {
+            WorkingCopy.delete(live);
+        }
+    }
+
+    /** Writes a view and loads it again. If the supplier gives the view up, the heap need not hold both. */
+    StateView reload(Supplier<StateView> view) throws IOException {
+        Path snapshot = live.resolveSibling("recovering");
+        WorkingCopy.delete(snapshot);
+        try {
+            checkpoint(view.get(), 0, snapshot);
+            return load(snapshot);
+        } finally {
+            WorkingCopy.delete(snapshot);
+        }
+    }
+
+    private GroupStore open(Optional<Path> snapshot) throws IOException {
+        WorkingCopy.make(snapshot, live);
+        return GroupStore.open(live, clusterId);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.quorumgate.common.concurrent;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs short tasks in their order, on few threads of a large pool. Waking a thread for each request costs a tenth of the processor time of a
+ * push. And in a burst, hundreds of busy threads would leave Raft no time for its heartbeats.
+ *
+ * <p>Tasks may still block, or take long. Such a task keeps its thread, and a new thread takes the next ones. Thread-safe.
+ */
+public final class CoalescingExecutor implements Executor {
+    private static final long CHECK_MILLIS = 10;
+
+    /** A thread that sleeps is replaced when its task has taken this long. */
+    static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** A busy thread gets more time. It may only be waiting for a processor, and then more threads would slow it down further. */
+    static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Executor pool;
+    private final int workersMax;
+    private final Executor timer;
+    private final LongSupplier nanoTime;
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final List<Worker> workers = new ArrayList<>();
+    private boolean isTimerSet;
+
+    /** @param timer runs an action on another thread after a delay */
+    CoalescingExecutor(Executor pool, int workersMax, Executor timer, LongSupplier nanoTime) {
+        this.pool = pool;
+        this.workersMax = workersMax;
+        this.timer = timer;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Uses one thread for each core. The pool must not run tasks on the calling thread. */
+    public static CoalescingExecutor of(Executor pool) {
+        return new CoalescingExecutor(
+                pool,
+                Runtime.getRuntime().availableProcessors(),
+                CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run),
+                System::nanoTime);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        synchronized (this) {
+            waiting.add(task);
+        }
+        startWorker();
+    }
+
+    /** Returns false if no task waits, or if there are enough workers. */
+    private boolean startWorker() {
+        Worker worker;
+        Runnable first;
+        synchronized (this) {
+            if (waiting.isEmpty()) {
+                return false;
+            }
+            if (workers.size() == workersMax) {
+                if (!isTimerSet) {
+                    isTimerSet = true;
+                    timer.execute(this::replaceStuckWorkers);
+                }
+                return false;
+            }
+            worker = new Worker();
+            workers.add(worker);
+            first = waiting.remove();
+        }
+        // Outside the lock, because the new thread often takes over this processor.
+        pool.execute(() -> worker.work(first));
+        return true;
+    }
+
+    private void replaceStuckWorkers() {
+        synchronized (this) {
+            workers.removeIf(Worker::isStuck);
+            isTimerSet = false;
+        }
+        boolean isStarted = true;
+        while (isStarted) {
+            isStarted = startWorker();
+        }
+    }
+
+    private final class Worker {
+        private volatile @Nullable Thread thread;
+        private long taskBegun = nanoTime.getAsLong();
+
+        /** If a task throws, the pool logs that, and this worker is replaced like a stuck one. */
+        void work(Runnable first) {
+            thread = Thread.currentThread();
+            for (Runnable task = first; task != null; task = next()) {
+                task.run();
+                Thread.interrupted(); // an interrupt is not meant for the next task
+            }
+        }
+
+        private @Nullable Runnable next() {
+            synchronized (CoalescingExecutor.this) {
+                if (waiting.isEmpty()) {
+                    workers.remove(this);
+                }
+                taskBegun = nanoTime.getAsLong();
+                return workers.contains(this) ? waiting.remove() : null;
+            }
+        }
+
+        boolean isStuck() {
+            Thread own = thread;
+            Thread.State state = own == null ? Thread.State.NEW : own.getState();
+            boolean sleeps = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+            return nanoTime.getAsLong() - taskBegun >= (sleeps ? BLOCKED_NANOS : BUSY_NANOS);
+        }
+    }
+}

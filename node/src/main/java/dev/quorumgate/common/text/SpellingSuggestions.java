@@ -1,0 +1,41 @@
+package dev.quorumgate.common.text;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Suggestions for misspelled words. */
+public final class SpellingSuggestions {
+    private SpellingSuggestions() {}
+
+    /** The known word that begins with the written text, or else the most similar one. */
+    public static String nearest(String written, List<String> known) {
+        return known.stream()
+                .min(Comparator.comparing((String word) -> !word.startsWith(written))
+                        .thenComparing(word -> distance(word, written)))
+                .orElseThrow();
+    }
+
+    /** The known word that is most similar, unless all are too different. */
+    public static Optional<String> likely(String written, List<String> known) {
+        return Optional.of(nearest(written, known))
+                .filter(word -> distance(word, written) <= Math.max(word.length(), written.length()) / 2);
+    }
+
+    /** The Levenshtein distance: the number of letters to change, add or remove. */
+    private static int distance(String a, String b) {
+        int[] previous = new int[b.length() + 1];
+        Arrays.setAll(previous, i -> i);
+        for (int i = 1; i <= a.length(); i++) {
+            int[] current = new int[b.length() + 1];
+            current[0] = i;
+            for (int j = 1; j <= b.length(); j++) {
+                int replaced = previous[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                current[j] = Math.min(replaced, Math.min(previous[j], current[j - 1]) + 1);
+            }
+            previous = current;
+        }
+        return previous[b.length()];
+    }
+}

@@ -1,0 +1,73 @@
+package dev.quorumgate.common.tls;
+
+import dev.quorumgate.common.text.Sha256;
+import dev.quorumgate.common.text.UnicodeText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+
+/** Reads configuration and PEM files, with a limit on their size. */
+public final class BoundedFileReader {
+    private static final int BYTES_MAX = 1 << 20;
+
+    private BoundedFileReader() {}
+
+    /**
+     * The content of a file.
+     *
+     * @throws IOException if the file is unreadable or not text, with a complete message
+     */
+    public static String text(Path file) throws IOException {
+        return decode("file '" + file + "'", bytes(file));
+    }
+
+    /** Like {@link #text(Path)}, for a stream with this name. */
+    public static String text(String name, InputStream in) throws IOException {
+        return decode(name, bytes(in));
+    }
+
+    private static String decode(String name, byte[] bytes) throws IOException {
+        try {
+            return UnicodeText.decode(bytes);
+        } catch (CharacterCodingException e) {
+            throw new IOException(name + " is not a text file: it contains bytes that are not UTF-8", e);
+        }
+    }
+
+    private static byte[] bytes(InputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("it has more than " + BYTES_MAX + " bytes; is it the right file?");
+        }
+        return bytes;
+    }
+
+    private static byte[] bytes(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return bytes(in);
+        } catch (NoSuchFileException e) {
+            throw new IOException("file '" + file + "' does not exist", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "file '" + file + "' is not readable for the user " + System.getProperty("user.name")
+                            + "; check the owner of the file and of its directory",
+                    e);
+        } catch (IOException e) {
+            throw new IOException("file '" + file + "' cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** A text that changes when the content changes, or when the file becomes unreadable. */
+    public static String fingerprint(Path file) {
+        try {
+            return HexFormat.of().formatHex(Sha256.of(bytes(file)));
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.quorumgate.common.tls;
+
+import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Date;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Explains why a certificate is refused: which certificate, and the reason. The JDK reports neither. */
+final class CertificateErrors {
+    private CertificateErrors() {}
+
+    /**
+     * The reason for a refusal.
+     *
+     * @param chain with the certificate itself first
+     * @param host that it should be valid for; empty if it does not matter
+     * @param authorities file with the authorities that should have signed it
+     */
+    static String refusal(X509Certificate[] chain, CertificateException failure, String host, Path authorities) {
+        String name = name(chain[0]);
+        Instant now = Instant.now();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException) {
+                return expired(
+                        firstMatching(chain, each -> time(each.getNotAfter()).isBefore(now)));
+            }
+            if (cause instanceof CertificateNotYetValidException) {
+                return notYetValid(firstMatching(
+                                chain, each -> time(each.getNotBefore()).isAfter(now)))
+                        + "; wait until then, or check the clocks";
+            }
+            if (cause instanceof CertPathBuilderException) {
+                return "the certificate of " + name + ", issued by "
+                        + chain[chain.length - 1].getIssuerX500Principal().getName() + ", is not signed by a CA in '"
+                        + authorities + "'";
+            }
+        }
+        String message = String.valueOf(failure.getMessage());
+        if (!host.isEmpty() && (message.contains("subject alternative") || message.contains("No name matching"))) {
+            return "the certificate of " + name + " is not valid for " + host + ": it has the names " + names(chain[0]);
+        }
+        if (message.contains("xtended key usage")) {
+            return "the certificate of " + name
+                    + " is not valid for both sides of a connection: its extendedKeyUsage must have "
+                    + "serverAuth and clientAuth, like one from 'quorumgate tls node'";
+        }
+        return "the certificate of " + name + " is invalid: " + message;
+    }
+
+    static String expired(X509Certificate certificate) {
+        return "the certificate of " + name(certificate) + " expired on " + time(certificate.getNotAfter());
+    }
+
+    static String notYetValid(X509Certificate certificate) {
+        return "the certificate of " + name(certificate) + " is not valid before " + time(certificate.getNotBefore());
+    }
+
+    /** The subject of the certificate. */
+    static String name(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().getName();
+    }
+
+    static Object names(X509Certificate certificate) {
+        try {
+            return AlternativeNames.of(certificate);
+        } catch (CertificateParsingException e) {
+            return "that cannot be read";
+        }
+    }
+
+    static Instant time(Date date) {
+        return date.toInstant().truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static X509Certificate firstMatching(X509Certificate[] chain, Predicate<X509Certificate> test) {
+        return Stream.of(chain).filter(test).findFirst().orElse(chain[0]);
+    }
+}

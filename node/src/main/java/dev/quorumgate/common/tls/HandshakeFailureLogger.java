@@ -1,0 +1,115 @@
+package dev.quorumgate.common.tls;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.security.cert.CertificateException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs connections that fail because of certificates, at WARN, with the client and the reason. It logs the same host and
+ * reason once in ten seconds. Thread-safe.
+ */
+public final class HandshakeFailureLogger {
+    private static final Logger logger = LoggerFactory.getLogger(HandshakeFailureLogger.class);
+
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int KEPT_MAX = 1000;
+
+    /** The JDK's texts for a client without a certificate, by version of TLS. */
+    private static final String NO_CERTIFICATE = "empty client certificate chain";
+
+    private static final String ALERT = "Received fatal alert: ";
+
+    private final Map<String, Long> loggedAtNanos = new LinkedHashMap<>();
+
+    /**
+     * A client's handshake with this node failed.
+     *
+     * @param port the name of the port for operators: a flag
+     */
+    public void ofCaller(String port, @Nullable SocketAddress caller, Throwable failure) {
+        reason(failure).ifPresent(reason -> ofCaller(port, caller, reason));
+    }
+
+    /** A client was refused for a reason outside of the handshake. */
+    public void ofCaller(String port, @Nullable SocketAddress caller, String reason) {
+        if (isNew(port + host(caller) + reason)) {
+            logger.warn("{}: rejected a connection from {}: {}", port, text(caller), reason);
+        }
+    }
+
+    /** This node could not connect to another one, possibly because of certificates. */
+    public void ofServer(String address, Throwable failure) {
+        reason(failure).ifPresent(reason -> ofServer(address, reason));
+    }
+
+    /** Another node refuses this one. */
+    public void ofServer(String address, String reason) {
+        if (isNew(address + reason)) {
+            logger.warn("cannot connect to {}: {}", address, reason);
+        }
+    }
+
+    /** Why a connection failed, if the reason is TLS or a certificate. */
+    public static Optional<String> reason(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return Optional.of(String.valueOf(cause.getMessage()));
+            }
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SSLException tls) {
+                return reason(tls);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> reason(SSLException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.toLowerCase(Locale.ROOT).contains(NO_CERTIFICATE)) {
+            return Optional.of("it has no certificate");
+        }
+        if (message.contains(ALERT)) {
+            return Optional.of("the other side does not accept this node's certificate ("
+                    + message.substring(message.indexOf(ALERT) + ALERT.length()) + "); its log has the reason");
+        }
+        if (failure.getClass().getSimpleName().equals("NotSslRecordException")) {
+            return Optional.of("it does not speak TLS");
+        }
+        // Port scans disconnect during the handshake, and other connections may end abruptly, too.
+        return failure instanceof SSLHandshakeException && !message.contains("closed")
+                ? Optional.of(message)
+                : Optional.empty();
+    }
+
+    private static String host(@Nullable SocketAddress caller) {
+        return caller instanceof InetSocketAddress internet ? internet.getHostString() : String.valueOf(caller);
+    }
+
+    private static String text(@Nullable SocketAddress caller) {
+        return caller instanceof InetSocketAddress internet
+                ? internet.getHostString() + ":" + internet.getPort()
+                : String.valueOf(caller);
+    }
+
+    private synchronized boolean isNew(String key) {
+        long now = System.nanoTime();
+        Long before = loggedAtNanos.remove(key);
+        if (before == null && loggedAtNanos.size() >= KEPT_MAX) {
+            loggedAtNanos.remove(loggedAtNanos.keySet().iterator().next());
+        }
+        boolean isNew = before == null || now - before > PAUSE_NANOS;
+        loggedAtNanos.put(key, isNew ? Long.valueOf(now) : before);
+        return isNew;
+    }
+}

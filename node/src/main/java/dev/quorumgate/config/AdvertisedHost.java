@@ -1,0 +1,59 @@
+package dev.quorumgate.config;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.InitialMembers;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds the host by which other members know this machine. */
+final class AdvertisedHost {
+
+    private AdvertisedHost() {}
+
+    /** The members that are on this machine. The host name goes first, because it needs no DNS, and also works behind NAT. */
+    static List<Member> among(InitialMembers members, Machine machine) {
+        String name = machine.hostName();
+        return Stream.<Predicate<String>>of(
+                        name::equalsIgnoreCase, host -> machine.locate(host).isHere(), host -> isNamed(host, machine))
+                .map(test -> members.all().stream()
+                        .filter(member -> test.test(member.host()))
+                        .toList())
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /**
+     * This machine, written like the host of another member: as an IP address, a short name, or a name with a domain. The members can resolve
+     * that form, and their certificates have it.
+     */
+    static Optional<String> writtenLike(String other, Machine machine) {
+        if (isIpAddress(other)) {
+            return machine.addressTowards(other);
+        }
+        String name = machine.hostName();
+        String alike =
+                withoutDomain(name) + other.substring(withoutDomain(other).length());
+        return name.isEmpty() || Member.isLoopback(withoutDomain(name))
+                ? machine.addressTowards(other)
+                : Optional.of(machine.locate(alike).isHere() ? alike : name);
+    }
+
+    /** Whether a host is the name of this machine. One of the two may lack the domain. */
+    static boolean isNamed(String host, Machine machine) {
+        String name = machine.hostName();
+        return name.equalsIgnoreCase(host)
+                || name.equalsIgnoreCase(withoutDomain(host))
+                || withoutDomain(name).equalsIgnoreCase(host);
+    }
+
+    private static boolean isIpAddress(String host) {
+        return host.contains(":") || host.matches("[0-9.]+");
+    }
+
+    private static String withoutDomain(String host) {
+        return host.split("\\.", 2)[0];
+    }
+}

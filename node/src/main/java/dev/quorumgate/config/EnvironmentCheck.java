@@ -1,0 +1,83 @@
+package dev.quorumgate.config;
+
+import dev.quorumgate.common.text.SpellingSuggestions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds environment variables that look like settings, but are not. */
+final class EnvironmentCheck {
+    /** The variables of the scripts and of the commands for operators. */
+    private static final Set<String> NOT_FLAGS = Set.of(
+            "QUORUMGATE_JAVA_HOME",
+            "QUORUMGATE_JAVA_OPTS",
+            "QUORUMGATE_PROFILE",
+            "QUORUMGATE_CLASS_ARCHIVE",
+            "QUORUMGATE_MAINTENANCE",
+            DefaultStorage.VARIABLE,
+            LocalService.VARIABLE,
+            "QUORUMGATE_CLUSTER",
+            "QUORUMGATE_ENDPOINTS",
+            "QUORUMGATE_TIMEOUT",
+            "QUORUMGATE_TLS_DIR",
+            "QUORUMGATE_TLS_CERT_FILE",
+            "QUORUMGATE_TLS_KEY_FILE",
+            "QUORUMGATE_TLS_CA_FILE",
+            "QUORUMGATE_CACHE",
+            "QUORUMGATE_PEERS_SUITES");
+
+    /**
+     * The variables that Kubernetes sets in each container for each service, such as one with the name {@code quorumgate}.
+     */
+    private static final Pattern OF_KUBERNETES =
+            Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT(_\\d+_(TCP|UDP|SCTP)(_\\w+)?)?)");
+
+    private static final Pattern FLAG_NAME = Pattern.compile("(?:^|[\\s\"'])(--(?:no-)?([\\w.-]+))");
+
+    private EnvironmentCheck() {}
+
+    /** A warning for each variable that looks like a flag but has no effect. */
+    static List<String> warnings(Map<String, String> environment, FlagValues values) {
+        List<String> known = Stream.concat(
+                        Flag.all().stream().map(Flag::environmentVariable),
+                        NOT_FLAGS.stream().sorted())
+                .toList();
+        List<String> warnings = new ArrayList<>();
+        for (String name : new TreeSet<>(environment.keySet())) {
+            if (name.startsWith(Flag.ENVIRONMENT_PREFIX)
+                    && !known.contains(name)
+                    && !OF_KUBERNETES.matcher(name).matches()) {
+                warnings.add("environment variable " + name + " has no effect; did you mean "
+                        + SpellingSuggestions.nearest(name, known) + "?");
+            }
+        }
+        List<String> ignored = ignoredFlags(environment.getOrDefault("ARGS", ""), values);
+        if (!ignored.isEmpty()) {
+            warnings.add(
+                    "environment variable ARGS has no effect, so the node runs without " + String.join(", ", ignored)
+                            + "; move the flags to /etc/quorumgate/flags, one per line, or to the command line");
+        }
+        return warnings;
+    }
+
+    /**
+     * Debian's Pushgateway service takes its flags from ARGS. A custom unit may still pass them on, and other programs
+     * use the same variable. Returns only names, because values may contain passwords.
+     */
+    private static List<String> ignoredFlags(String arguments, FlagValues values) {
+        return FLAG_NAME
+                .matcher(arguments)
+                .results()
+                .flatMap(
+                        match -> Flag.named(match.group(2))
+                                .filter(flag -> !values.isGiven(flag))
+                                .map(flag -> match.group(1))
+                                .stream())
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.quorumgate.config;
+
+import dev.quorumgate.common.text.Quantities;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Flags of forks and packages of the Pushgateway, each with what replaces it here. */
+final class UnsupportedFlags {
+    private UnsupportedFlags() {}
+
+    /**
+     * Returns what to do instead; empty for any other flag.
+     *
+     * @param name without dashes
+     */
+    static Optional<String> advice(String name, String value) {
+        return switch (name) {
+            case "metric.timetolive" -> Optional.of(expiryRule(value));
+            case "web.local-assets" -> Optional.of("the web UI is built in; remove the flag");
+            default -> Optional.empty();
+        };
+    }
+
+    private static String expiryRule(String timeToLive) {
+        Optional<Duration> time = Quantities.duration(timeToLive);
+        if (time.filter(Duration::isZero).isPresent()) {
+            return "groups do not expire unless a rule sets expire_after; remove the flag";
+        }
+        return "a rule replaces this flag: {match: '{}', expire_after: " + (time.isPresent() ? timeToLive : "TIME")
+                + ", keep_push_time: 0s}. Remove the flag, and start the node."
+                + " Then add the rule to the 'rules:' list with: quorumgate rules edit";
+    }
+}

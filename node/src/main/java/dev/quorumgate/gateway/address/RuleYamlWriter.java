@@ -1,0 +1,43 @@
+package dev.quorumgate.gateway.address;
+
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Writes an entry of the rules document. */
+public final class RuleYamlWriter {
+    private static final Pattern WITH_STAR = Pattern.compile("([\\w.-]+-)?\\*(-\\d+)?");
+
+    private RuleYamlWriter() {}
+
+    /** A star in a label value matches any generated name. */
+    public static String of(List<Label> match, String settings) {
+        return match.stream()
+                .filter(label -> NameRules.LEGACY.allowsLabel(label.name()))
+                .map(label -> label.name()
+                        + (WITH_STAR.matcher(label.value()).matches()
+                                        && !label.name().equals(GroupingKey.JOB)
+                                ? "=~\""
+                                        + label.value()
+                                                .replaceFirst("\\d$", "$0(-.+)?")
+                                                .replace("*", ".+")
+                                : "=\"" + escaped(label.value()))
+                        + "\"")
+                .collect(Collectors.joining(",", "- match: '{", "}'\n  " + settings + "\n"));
+    }
+
+    private static String escaped(String value) {
+        // Only ASCII, because YAML does not take all characters.
+        StringBuilder escaped = new StringBuilder();
+        value.codePoints()
+                .forEach(c -> escaped.append(
+                        c < ' ' || c > '~' || c == '"' || c == '\\' || c == '\''
+                                ? String.format(Locale.ROOT, c > 0xFFFF ? "\\U%08x" : "\\u%04x", c)
+                                : Character.toString(c)));
+        return escaped.toString();
+    }
+}

@@ -1,0 +1,44 @@
+package dev.quorumgate.gateway.jobs;
+
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the hashes that occur only once in a sequence. It reads the sequence on first use. For one thread. */
+final class UniqueHashFinder {
+    private static final int RECENT_SLOTS = 1 << 13;
+
+    private final Consumer<LongConsumer> sequence;
+    private long @Nullable [] sorted;
+
+    UniqueHashFinder(Consumer<LongConsumer> sequence) {
+        this.sequence = sequence;
+    }
+
+    /** @param hash must occur in the sequence */
+    boolean isUnique(long hash) {
+        if (sorted == null) {
+            sorted = read();
+        }
+        int at = Arrays.binarySearch(sorted, hash);
+        return (at == 0 || sorted[at - 1] != hash) && (at == sorted.length - 1 || sorted[at + 1] != hash);
+    }
+
+    /** Two copies of a hash are enough, so most further ones need not be sorted. */
+    private long[] read() {
+        long[] recent = new long[RECENT_SLOTS];
+        int[] copies = new int[RECENT_SLOTS];
+        LongStream.Builder hashes = LongStream.builder();
+        sequence.accept(hash -> {
+            int slot = Math.floorMod(Long.hashCode(hash), RECENT_SLOTS);
+            copies[slot] = recent[slot] == hash ? copies[slot] + 1 : 1;
+            recent[slot] = hash;
+            if (copies[slot] <= 2) {
+                hashes.add(hash);
+            }
+        });
+        return hashes.build().sorted().toArray();
+    }
+}

@@ -1,0 +1,66 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.gateway.request.RefusalReason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.format.GoQuote;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.select.InvalidParameterException;
+import java.io.InputStream;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** One push in a request with several. Nothing in it has been checked yet. */
+public final class MultiPushItem {
+    private static final String RESERVED_PREFIX = "__";
+
+    private final SortedMap<String, String> labels;
+    private final Command.Scope scope;
+    private final String contentType;
+    private final byte[] body;
+
+    /** Takes the parts out of a request. Each protocol with such requests has its own. */
+    public interface Reader {
+        /** Reads a decompressed body, in which no text may be longer than {@code bytesMax}. */
+        List<MultiPushItem> read(InputStream body, int bytesMax) throws InvalidParameterException;
+    }
+
+    public MultiPushItem(SortedMap<String, String> labels, Command.Scope scope, String contentType, byte[] body) {
+        this.labels = Collections.unmodifiableSortedMap(labels);
+        this.scope = scope;
+        this.contentType = contentType;
+        this.body = body;
+    }
+
+    public SortedMap<String, String> labels() {
+        return labels;
+    }
+
+    /** Returns the body, which is not compressed. Parsing it may change the array. */
+    public byte[] body() {
+        return body;
+    }
+
+    /** Checks the labels by the rules for those in a path. */
+    Push checked(NameRules rules) {
+        Optional<String> improper = improperName(labels.keySet(), rules);
+        if (improper.isPresent()) {
+            throw new RequestException(RefusalReason.MALFORMED, "improper label name " + GoQuote.quote(improper.get()));
+        }
+        if (labels.getOrDefault(GroupingKey.JOB, "").isEmpty()) {
+            throw new RequestException(RefusalReason.MALFORMED, "job name is required");
+        }
+        return new Push(GroupingKey.of(labels), scope, contentType);
+    }
+
+    /** Returns the first name that a grouping label must not have. */
+    static Optional<String> improperName(Collection<String> names, NameRules rules) {
+        return names.stream()
+                .filter(name -> !rules.allowsLabel(name) || name.startsWith(RESERVED_PREFIX))
+                .findFirst();
+    }
+}

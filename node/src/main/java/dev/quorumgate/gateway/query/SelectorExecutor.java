@@ -1,0 +1,39 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
+import dev.quorumgate.state.view.Group;
+import java.util.List;
+
+/** Selects groups or series for a read. A selection by patterns remembers megabytes of results, so only one selection runs at a time. */
+final class SelectorExecutor {
+    private SelectorExecutor() {}
+
+    /** Work that uses a {@link Selection}. */
+    interface Selecting<T> {
+        T run() throws SelectorTooExpensiveException, InvalidParameterException;
+    }
+
+    static synchronized <T> T alone(Selecting<T> work) throws SelectorTooExpensiveException, InvalidParameterException {
+        return work.run();
+    }
+
+    /** Removes the groups that a selector does not match. */
+    static void retain(List<Group> groups, GroupSelector selector) throws SelectorTooExpensiveException {
+        if (!selector.matchers().isEmpty()) {
+            retain(groups, new Selection(selector, Selection.STEPS_MAX));
+        }
+    }
+
+    private static synchronized void retain(List<Group> groups, Selection selection) throws SelectorTooExpensiveException {
+        int kept = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            if (selection.chooses(groups.get(i).key())) {
+                groups.set(kept++, groups.get(i));
+            }
+        }
+        groups.subList(kept, groups.size()).clear();
+    }
+}

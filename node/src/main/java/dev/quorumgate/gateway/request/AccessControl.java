@@ -1,0 +1,68 @@
+package dev.quorumgate.gateway.request;
+
+import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.view.StateView;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+
+/**
+ * Applies the access rules to requests. A read uses the rules of the view that it shows. The state machine decides about writes; the checks here
+ * only refuse them before their body is read.
+ */
+public final class AccessControl {
+    private AccessControl() {}
+
+    /** Refuses the request if there is a denial. */
+    public static void refuse(Optional<String> denial) {
+        if (denial.isPresent()) {
+            throw new RequestException(RefusalReason.FORBIDDEN, denial.get());
+        }
+    }
+
+    /** Returns the part of a view for which the client has a right. Refuses the request if it has that right nowhere. */
+    public static StateView permitted(Permissions client, StateView view, Permission right) {
+        refuse(client.denialForAny(right));
+        return view.permitted(client, right);
+    }
+
+    /** Returns the reports with the refused pushes to groups that the client may scrape. */
+    public static ClusterView permitted(Permissions client, ClusterView members) {
+        return client.mayAll(Permission.SCRAPE)
+                ? members
+                : members.withRefusedPushes(push ->
+                        push.key().filter(key -> client.may(Permission.SCRAPE, key)).isPresent());
+    }
+
+    /**
+     * Returns the rights of a client. If they do not suffice, this node may lag behind a change of the rules, so it asks a majority.
+     * Without a majority the request is refused as unavailable, so that a load balancer tries another node.
+     */
+    public static CompletableFuture<Permissions> current(
+            StateReader reader, Client client, Predicate<Permissions> suffice) {
+        Permissions known = client.permissions(reader.latest());
+        if (suffice.test(known)) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return reader.linearizable()
+                .handleAsync(
+                        (view, failure) -> {
+                            if (failure == null) {
+                                return client.permissions(view);
+                            }
+                            Throwable cause = Futures.cause(failure);
+                            throw cause instanceof ReadUnavailableException
+                                    ? new RequestException(
+                                            RefusalReason.UNAVAILABLE,
+                                            "not stored: the access rules cannot be confirmed: " + cause.getMessage())
+                                    : new CompletionException(cause);
+                        },
+                        client.executor());
+    }
+}

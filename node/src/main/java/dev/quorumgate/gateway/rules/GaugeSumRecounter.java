@@ -1,0 +1,63 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.SeriesChangeBuilder;
+import dev.quorumgate.state.exports.ExportedGauges;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.StateView;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** On the leader: proposes to recount the gauge sums that have an outdated part. For one thread. */
+public record GaugeSumRecounter(
+        Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+    public static final long PAUSE_MILLIS = 10_000;
+
+    private static final Logger logger = LoggerFactory.getLogger(GaugeSumRecounter.class);
+
+    /** Is to be called after each pause. It waits for its commands. */
+    public void run(Instant now) {
+        StateView view = latest.get();
+        if (view.format() < LogFormat.CHECKS || !view.rules().document().sumsGauges() || !leads.getAsBoolean()) {
+            return;
+        }
+        try {
+            view.byKey().forEachEntry((key, group) -> {
+                if (group.hasExports()) {
+                    view.rules().document().aggregationOf(key).ifPresent(rule -> recount(view, group, rule, now));
+                }
+            });
+        } catch (CompletionException e) {
+            logger.debug("sums will be recalculated later, once the cluster accepts writes again", e);
+        }
+    }
+
+    private void recount(StateView view, Group group, Aggregation aggregation, Instant now) {
+        ExportedGauges gauges = new ExportedGauges(view.history().senders());
+        long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        SeriesChangeBuilder outdated = new SeriesChangeBuilder(group.key());
+        for (GroupFamily held : group.families().all()) {
+            MetricFamily family = held.family();
+            if (Increments.modeOf(family, aggregation, steps -> {}).isSum()
+                    && !gauges.isAdded(group.key(), family.name())) {
+                outdated.add(family, series -> gauges.needsRecount(family.name(), series, nowNanos));
+            }
+        }
+        if (outdated.count() > 0) {
+            append.apply(outdated.command(Command.SeriesAction.RECOUNT)).join();
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.OtlpNames;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.command.ReservedFamilies;
+import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.ScheduleSpec;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.state.view.FamilyIndexEntry;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Finds settings of a valid document that have no effect, or not the one that they seem to have. */
+public final class IneffectiveSettings {
+    private static final Pattern REGULAR_EXPRESSION = Pattern.compile("[|?+(\\[{^$,\\s]|\\.\\*");
+
+    /** All conditions together read this much of the stored series. */
+    private static final long SERIES_BYTES_MAX = 16 << 20;
+
+    private final StateView view;
+    private final long bytesEachCondition;
+    private final List<String> warnings = new ArrayList<>();
+
+    private IneffectiveSettings(Rules next, StateView view) {
+        long conditions = next.list().stream()
+                .mapToLong(rule -> rule.failedWhen().orElse(List.of()).size())
+                .sum();
+        this.view = view;
+        this.bytesEachCondition = SERIES_BYTES_MAX / Math.max(1, conditions);
+    }
+
+    /** Returns a sentence for each. The view has the types of the stored metrics. */
+    public static List<String> of(Rules next, StateView view) {
+        IneffectiveSettings idle = new IneffectiveSettings(next, view);
+        for (int i = 0; i < next.list().size(); i++) {
+            idle.check(next.list().get(i), " of rule " + (i + 1) + " ");
+            idle.checkAccess(next.list().get(i), next.access(), i + 1);
+        }
+        return idle.warnings.stream().distinct().toList();
+    }
+
+    private void check(Rule rule, String ofRule) {
+        rule.expiry()
+                .filter(expiry -> expiry.after().isZero()
+                        && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
+                .ifPresent(any ->
+                        warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
+        if (rule.eachGroup().orElse(false)
+                && rule.timing().filter(ScheduleSpec::isNever).isPresent()) {
+            warnings.add("each_group" + ofRule + "has no effect, because no runs are expected for its groups");
+        }
+        rule.runLabels()
+                .ifPresent(names -> UnknownLabels.inGroups(names, rule.selector(), view)
+                        .forEach(finding -> warnings.add("run_labels" + ofRule + finding)));
+        if (rule.resourceLabels().isPresent()) {
+            rule.selector().matchers().stream()
+                    .filter(matcher -> !matcher.name().equals(GroupingKey.JOB) && !matcher.matches(""))
+                    .findFirst()
+                    .ifPresent(matcher ->
+                            warnings.add("resource_labels" + ofRule + "has no effect, because an export has no label "
+                                    + matcher.name() + " until a rule adds it; match only the job"));
+        }
+        rule.failedWhen()
+                .orElse(List.of())
+                .forEach(condition -> checkCondition(condition, "'" + condition.text() + "'" + ofRule));
+        rule.levels().orElse(List.of()).stream()
+                .filter(name -> view.byName().get(name) == null && view.byName().get(name + "_total") != null)
+                .forEach(name -> warnings.add("'" + name + "' in levels" + ofRule
+                        + "has no effect; a scrape shows that counter as " + name + "_total"));
+        rule.lastSuccess().ifPresent(metric -> checkMetric(metric, "last_success" + ofRule));
+        rule.aggregation().ifPresent(aggregation -> {
+            aggregation.droppedLabels().stream()
+                    .filter(name -> !NameRules.LEGACY.allowsLabel(name))
+                    .forEach(name -> warnings.add("'" + name + "' in drop_labels" + ofRule
+                            + "has no effect on OTLP exports, whose label is " + OtlpNames.label(name)));
+            aggregation.gauges().keySet().forEach(key -> checkGauge(key, "'" + key + "' in gauges" + ofRule));
+            rule.selector().matchers().stream()
+                    .filter(matcher -> aggregation.droppedLabels().contains(matcher.name()) && !matcher.matches(""))
+                    .forEach(
+                            matcher -> warnings.add(
+                                    "drop_labels" + ofRule + "removes " + matcher.name()
+                                            + ", so the totals are in a group that the rule does not match; its expiry and limits do not apply there"));
+        });
+    }
+
+    /** The right to push is checked with the labels that the client sends. */
+    private void checkAccess(Rule rule, List<Grant> access, int number) {
+        Set<String> dropped = rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
+        for (Grant grant : access) {
+            if (excludesJob(grant.selector(), rule.selector()) || excludesJob(rule.selector(), grant.selector())) {
+                continue;
+            }
+            grant.selector().matchers().stream()
+                    .filter(matcher ->
+                            dropped.contains(matcher.name()) && !matcher.matches("") && grant.gives(Permission.PUSH))
+                    .forEach(matcher -> warnings.add("drop_labels of rule " + number + " removes " + matcher.name()
+                            + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
+            grant.selector().matchers().stream()
+                    .filter(matcher -> rule.runLabels().orElse(List.of()).contains(matcher.name()))
+                    .forEach(matcher -> warnings.add("run_labels of rule " + number + " leaves out " + matcher.name()
+                            + ", so the groups of user \"" + grant.user()
+                            + "\" share a check with others, and they clear each other's failures"));
+        }
+    }
+
+    private static boolean excludesJob(GroupSelector selector, GroupSelector ofOneJob) {
+        return ofOneJob.onlyJob()
+                .filter(job -> selector.matchers().stream()
+                        .anyMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && !matcher.matches(job)))
+                .isPresent();
+    }
+
+    private void checkCondition(FailureCondition condition, String subject) {
+        Optional.ofNullable(view.byName().get(condition.distribution()))
+                .filter(stored -> !stored.type().isPlain())
+                .or(() -> checkMetric(condition.metric(), subject))
+                .ifPresent(stored -> UnknownLabels.inSeries(condition.labels(), stored, view, bytesEachCondition)
+                        .forEach(finding -> warnings.add(subject + finding)));
+    }
+
+    /** A mistake in the name would leave a failing job green. Returns the metric if it can be compared. */
+    private Optional<FamilyIndexEntry> checkMetric(String metric, String subject) {
+        FamilyIndexEntry stored = view.byName().get(metric);
+        if (ReservedFamilies.isSetByGateway(metric)) {
+            warnings.add(
+                    subject
+                            + "does not refer to a pushed metric; rejected pushes and exit codes make a job fail without a rule");
+        } else if (stored == null) {
+            warnings.add(subject + "names a metric that no group has so far; check its spelling");
+        } else if (!stored.type().isPlain()) {
+            warnings.add(subject + "has no effect, because a " + stored.type().word()
+                    + " has no single value; name its _count or _sum");
+        } else {
+            return Optional.of(stored);
+        }
+        return Optional.empty();
+    }
+
+    private void checkGauge(String key, String subject) {
+        FamilyIndexEntry stored = view.byName().get(key);
+        if (stored == null && REGULAR_EXPRESSION.matcher(key).find()) {
+            warnings.add(subject + "cannot be a regular expression; write one name, with * as a wildcard");
+        } else if (stored == null && !key.contains("*")) {
+            warnings.add(
+                    subject + "names a metric that no group has so far; use the name that scrapes show, with its unit");
+        } else if (stored != null && GaugeMode.isIgnoredFor(stored.type())) {
+            warnings.add(subject + "has no effect, because a " + stored.type().word() + " is always added up");
+        } else if (Aggregation.isPattern(key) && matchesOnlyOthers(key)) {
+            warnings.add(subject + "matches no stored gauge, but only metrics that are always added up");
+        }
+    }
+
+    private boolean matchesOnlyOthers(String pattern) {
+        Set<Boolean> areIgnored = new HashSet<>();
+        view.byName().forEachEntry((name, stored) -> {
+            if (Aggregation.matches(pattern, name)) {
+                areIgnored.add(GaugeMode.isIgnoredFor(stored.type()));
+            }
+        });
+        return areIgnored.equals(Set.of(true));
+    }
+}

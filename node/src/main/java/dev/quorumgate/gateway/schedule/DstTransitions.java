@@ -1,0 +1,53 @@
+package dev.quorumgate.gateway.schedule;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The moments at which daylight saving time begins or ends somewhere. A learned schedule does not know the time zone of its job. */
+final class DstTransitions {
+    /** All of Europe changes at the same moment. */
+    private static final List<String> ZONES = List.of(
+            "Europe/Berlin",
+            "America/St_Johns",
+            "America/Halifax",
+            "America/New_York",
+            "America/Chicago",
+            "America/Denver",
+            "America/Los_Angeles",
+            "America/Anchorage",
+            "America/Santiago",
+            "Australia/Sydney",
+            "Australia/Adelaide",
+            "Pacific/Auckland",
+            "Asia/Jerusalem",
+            "Africa/Cairo");
+
+    private static final Instant FIRST = Instant.parse("2020-01-01T00:00:00Z");
+    private static final int CHANGES_PER_ZONE = 160;
+
+    private static final long[] TIMES = ZONES.stream()
+            .map(zone -> ZoneId.of(zone).getRules())
+            .flatMap(rules -> Stream.iterate(
+                            rules.nextTransition(FIRST),
+                            Objects::nonNull,
+                            change -> rules.nextTransition(change.getInstant()))
+                    .limit(CHANGES_PER_ZONE))
+            .mapToLong(ZoneOffsetTransition::toEpochSecond)
+            .sorted()
+            .toArray();
+
+    private DstTransitions() {}
+
+    /** Returns by how many seconds clocks may have moved between two times, which are Unix seconds. */
+    static long between(long from, long to) {
+        int found = Arrays.binarySearch(TIMES, from);
+        int next = found >= 0 ? found : -1 - found;
+        return next < TIMES.length && TIMES[next] <= to ? Duration.ofHours(1).toSeconds() : 0;
+    }
+}

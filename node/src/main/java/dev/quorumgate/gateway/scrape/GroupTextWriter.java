@@ -1,0 +1,33 @@
+package dev.quorumgate.gateway.scrape;
+
+import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.write.TextDialect;
+import dev.quorumgate.metrics.write.TextEncoder;
+import dev.quorumgate.state.view.Group;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+
+/** Writes the pushed metrics of one group in the text format, with unescaped names. */
+public final class GroupTextWriter {
+    private GroupTextWriter() {}
+
+    /** Writes the text while it is rendered. The stream remains open. */
+    public static void write(Group group, OutputStream out) throws IOException {
+        try (ResponseSink sink = new ResponseSink(out)) {
+            ByteBuilder text =
+                    ByteBuilder.draining(ScrapeOutput.PART_BYTES, part -> sink.append(part.array(), part.length()));
+            for (String name : group.familyNames()) {
+                MetricFamily family = group.metrics(name);
+                FamilyMetadata metadata = family.metadata();
+                TextDialect.PROMETHEUS.appendHeader(text, name, metadata.help(), metadata.unit(), metadata.type());
+                new TextEncoder(text, name, TextDialect.PROMETHEUS).append(family);
+            }
+            text.drain();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quorumgate.gateway.telemetry;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Counts the pushes that this node has refused since its start, by job. The number of jobs is limited: a new job replaces the one
+ * with the fewest refusals. Thread-safe.
+ */
+public final class RefusalCounts {
+    private static final int JOBS_MAX = 1000;
+    private static final int REASON_LENGTH_MAX = 200;
+
+    private final Map<String, Entry> byJob = new HashMap<>();
+
+    /**
+     * The refusals of a job.
+     *
+     * @param lastReason beginning of the last reason
+     */
+    public record Entry(String job, long refused, String lastReason) {}
+
+    public synchronized void count(String job, String reason) {
+        Entry before = byJob.get(job);
+        if (before == null && byJob.size() >= JOBS_MAX) {
+            byJob.values().stream()
+                    .min(Comparator.comparingLong(Entry::refused))
+                    .ifPresent(least -> byJob.remove(least.job));
+        }
+        String cut = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX));
+        byJob.put(job, new Entry(job, before == null ? 1 : before.refused + 1, cut));
+    }
+
+    /** Returns the jobs with the most refusals, in descending order. */
+    public synchronized List<Entry> top(int limit) {
+        return byJob.values().stream()
+                .sorted(Comparator.comparingLong(Entry::refused).reversed().thenComparing(Entry::job))
+                .limit(limit)
+                .toList();
+    }
+}

@@ -1,0 +1,41 @@
+package dev.quorumgate.http.json;
+
+import java.util.Map;
+import java.util.SortedMap;
+
+/** An error as {@code application/problem+json}. Source: RFC 9457. */
+public final class ProblemDetails {
+    public static final String CONTENT_TYPE = "application/problem+json";
+
+    private ProblemDetails() {}
+
+    /**
+     * Returns an error.
+     *
+     * @param title title of the status
+     * @param detail the problem and advice
+     * @param members further members: texts, whole numbers, or maps of texts
+     */
+    public static JsonDocument of(int status, String title, String detail, SortedMap<String, Object> members) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeStringProperty("type", "about:blank");
+            json.writeStringProperty("title", title);
+            json.writeNumberProperty("status", status);
+            json.writeStringProperty("detail", detail);
+            members.forEach((name, value) -> {
+                json.writeName(name);
+                if (value instanceof Number number) {
+                    json.writeNumber(number.longValue());
+                } else if (value instanceof Map<?, ?> texts) {
+                    json.writeStartObject();
+                    texts.forEach((key, text) -> json.writeStringProperty(key.toString(), text.toString()));
+                    json.writeEndObject();
+                } else {
+                    json.writeString(value.toString());
+                }
+            });
+            json.writeEndObject();
+        });
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.QuorumSafety;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of the cluster in a sentence, for each page.
+ *
+ * @param mood a class of the style sheet
+ * @param hasLeader whether a change could be stored now
+ * @param nodes the members that have answered; empty for a single node
+ */
+public record HealthSummary(String mood, String sentence, boolean hasLeader, List<NodeLink> nodes) {
+    /** A member, and the address of its first page if it reports one. */
+    public record NodeLink(String name, Optional<String> href) {}
+
+    public static HealthSummary of(ClusterView view, boolean isCurrent) {
+        List<NodeLink> nodes = view.configuration().all().size() == 1
+                ? List.of()
+                : view.reports().values().stream()
+                        .map(report -> new NodeLink(
+                                report.self().name(), report.webUrl().map(url -> url + "/")))
+                        .sorted(Comparator.comparing(NodeLink::name))
+                        .toList();
+        QuorumSafety safety = view.safety();
+        String up = safety.healthy() + " of " + DisplayFormat.count(safety.voters(), "member") + " up"
+                + (view.silent().isEmpty() ? "" : ", " + String.join(" and ", view.silentNames()) + " unreachable");
+        if (view.hasSeveralLeaders()) {
+            return new HealthSummary("error", "More than one leader: " + up + ".", true, nodes);
+        }
+        if (!isCurrent) {
+            // A read is also late if this node is merely slow.
+            return view.leader().isPresent() && safety.tolerance() >= 0
+                    ? new HealthSummary("warning", "Degraded: " + up + ", but this node lags behind.", true, nodes)
+                    : new HealthSummary("error", "No leader: " + up + ".", false, nodes);
+        }
+        if (safety.healthy() < safety.voters()) {
+            String outlook = safety.tolerance() > 0 ? "" : " If another member fails, pushes will fail.";
+            return new HealthSummary("warning", "Degraded: " + up + "." + outlook, true, nodes);
+        }
+        long alarms = view.reports().values().stream()
+                .mapToLong(report -> report.alarms().size())
+                .sum();
+        if (alarms > 0) {
+            return new HealthSummary(
+                    "warning", "Degraded: " + up + ", with " + DisplayFormat.count(alarms, "alarm") + ".", true, nodes);
+        }
+        return new HealthSummary("fine", "Healthy: " + tolerance(safety) + ".", true, nodes);
+    }
+
+    private static String tolerance(QuorumSafety safety) {
+        if (safety.voters() == 1) {
+            return "a single node";
+        }
+        return safety.tolerance() == 0
+                ? "both members are up, and both are needed"
+                : "tolerates the loss of " + DisplayFormat.count(safety.tolerance(), "member");
+    }
+}

@@ -1,0 +1,211 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.gateway.jobs.model.PastRun;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.runs.RunHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The last runs of a job or a check, the oldest one first. */
+public record TimelineView(List<PastRun> runs) {
+    /** The height of a bar in the strip, in its own units. */
+    private static final int BAR_MAX = 20;
+
+    private static final int BAR_MIN = 5;
+    private static final int BAR_WITHOUT_DURATION = 12;
+
+    /** As many as a job has reports. */
+    public static final int LOG_ROWS_MAX = 100;
+
+    /**
+     * A row of the runs table: one report, or a series of missed runs.
+     *
+     * @param run the latest one of the series
+     * @param mayBeLonger whether the strip may lack some runs of the series
+     */
+    public record LogRow(PastRun run, int count, Instant since, boolean mayBeLonger) {
+        static LogRow of(PastRun run) {
+            return new LogRow(run, 1, run.time(), /* mayBeLonger= */ false);
+        }
+    }
+
+    /** A run in the strip. */
+    public record Bar(String result, int x, int height, String title) {
+        public int y() {
+            return BAR_MAX - height;
+        }
+    }
+
+    /** Returns the reports and the runs that have left none, the latest one first. */
+    List<LogRow> log(List<PastRun> reports) {
+        Stream<PastRun> reported = reports.stream().filter(report -> !isOverruled(report, reports));
+        Stream<PastRun> unreported = runs.stream().filter(run -> hasNoReport(run, reports));
+        List<LogRow> rows = Stream.concat(
+                        missedSeries(reports).stream(),
+                        Stream.concat(reported, unreported).map(LogRow::of))
+                .sorted(Comparator.comparing((LogRow row) -> row.run.time()).reversed())
+                .collect(Collectors.toCollection(ArrayList::new));
+        // Successes are dropped first, because those of a large fleet would displace all its problems.
+        for (int i = rows.size() - 1; i >= LOG_ROWS_MAX / 2 && rows.size() > LOG_ROWS_MAX; i--) {
+            if (rows.get(i).run.result() == PastRun.Result.OK) {
+                rows.remove(i);
+            }
+        }
+        return rows.stream().limit(LOG_ROWS_MAX).toList();
+    }
+
+    /** A push with an old {@code last_success} has two reports: it was accepted, and its run has failed. */
+    private static boolean isOverruled(PastRun report, List<PastRun> reports) {
+        return report.result() == PastRun.Result.OK
+                && reports.stream()
+                        .anyMatch(other -> other.result() == PastRun.Result.FAILED
+                                && other.time().equals(report.time())
+                                && other.group().equals(report.group()));
+    }
+
+    /** A successful push leaves only its time. So does one with an old {@code last_success}, unless it is the latest. */
+    private static boolean hasNoReport(PastRun run, List<PastRun> reports) {
+        long second = run.time().getEpochSecond();
+        return switch (run.result()) {
+            case OK -> run.group().isEmpty();
+            case FAILED ->
+                reports.stream()
+                        .noneMatch(report -> report.time().getEpochSecond() == second
+                                || (report.time().isBefore(run.time())
+                                        && report.reason().equals(run.reason())));
+            case MISSED -> false;
+        };
+    }
+
+    private List<LogRow> missedSeries(List<PastRun> reports) {
+        List<LogRow> series = new ArrayList<>();
+        for (PastRun run : runs) {
+            if (run.result() != PastRun.Result.MISSED) {
+                continue;
+            }
+            int last = series.size() - 1;
+            if (last >= 0 && continues(series.get(last).run, run, reports)) {
+                LogRow earlier = series.get(last);
+                series.set(last, new LogRow(run, earlier.count + 1, earlier.since, earlier.mayBeLonger));
+            } else {
+                series.add(new LogRow(run, 1, run.time(), mayBeLonger(run)));
+            }
+        }
+        return series;
+    }
+
+    /** A series may have begun before the strip, and a failed bar does not say which other checks were absent. */
+    private boolean mayBeLonger(PastRun first) {
+        int position = runs.indexOf(first);
+        return (position == 0 && runs.size() == RunHistory.KEPT)
+                || (first.group().isPresent()
+                        && runs.stream()
+                                .skip(Math.max(0, position - 1))
+                                .anyMatch(run -> run.result() == PastRun.Result.FAILED));
+    }
+
+    /** Only a run of the absent check ends its series. A successful bar is a run of all checks. */
+    private boolean continues(PastRun earlier, PastRun missed, List<PastRun> reports) {
+        Predicate<PastRun> isBetween =
+                run -> run.time().isAfter(earlier.time()) && run.time().isBefore(missed.time());
+        return earlier.group().equals(missed.group())
+                && earlier.reason().equals(missed.reason())
+                && runs.stream()
+                        .filter(isBetween)
+                        .noneMatch(run -> run.result() == PastRun.Result.OK
+                                || missed.group().isEmpty())
+                && reports.stream()
+                        .filter(isBetween)
+                        .flatMap(report -> report.group().stream())
+                        .noneMatch(group -> missed.group()
+                                .filter(address -> covers(address, group))
+                                .isPresent());
+    }
+
+    private static boolean covers(GroupingKey address, GroupingKey group) {
+        return address.labels().stream().allMatch(label -> {
+            String value = group.asMap().getOrDefault(label.name(), "");
+            int star = label.value().indexOf('*');
+            return star < 0
+                    ? value.equals(label.value())
+                    : value.startsWith(label.value().substring(0, star));
+        });
+    }
+
+    public static String durationOf(PastRun run) {
+        return run.duration().map(Units::duration).orElse("");
+    }
+
+    /** The runs, with the latest at the right end. The height of a bar is its duration. */
+    public List<Bar> bars() {
+        double longest =
+                durations().stream().mapToDouble(Duration::toMillis).max().orElse(0);
+        List<Bar> bars = new ArrayList<>();
+        for (PastRun run : runs) {
+            int height = run.duration()
+                    .filter(any -> longest > 0)
+                    .map(duration ->
+                            (int) Math.max(BAR_MIN, Math.round(BAR_MAX * (double) duration.toMillis() / longest)))
+                    .orElse(BAR_WITHOUT_DURATION);
+            String title = DisplayFormat.second(run.time()) + ": " + run.result().word()
+                    + run.duration()
+                            .map(duration -> " after " + Units.duration(duration))
+                            .orElse("")
+                    + (run.reason().isEmpty() ? "" : ", " + DisplayFormat.cut(run.reason(), 100));
+            bars.add(new Bar(run.result().word(), 10 * (RunHistory.KEPT - runs.size() + bars.size()), height, title));
+        }
+        return bars;
+    }
+
+    /** The strip in words. */
+    public String runsText() {
+        return summaryOf(runs.stream().map(LogRow::of).toList());
+    }
+
+    public static String summaryOf(List<LogRow> rows) {
+        String counts = Stream.of(PastRun.Result.values())
+                .map(result -> rows.stream()
+                                .filter(row -> row.run.result() == result)
+                                .mapToInt(LogRow::count)
+                                .sum() + " " + result.word())
+                .filter(count -> !count.startsWith("0 "))
+                .collect(Collectors.joining(", "));
+        return counts.isEmpty() ? "no runs" : counts;
+    }
+
+    /** How long the last successful run took, and the earlier ones if that differs much; empty if no duration is known. */
+    public String durationText() {
+        List<Duration> known = runs.stream()
+                .filter(run -> run.result() == PastRun.Result.OK)
+                .flatMap(run -> run.duration().stream())
+                .toList();
+        if (known.isEmpty()) {
+            return "";
+        }
+        Duration last = known.get(known.size() - 1);
+        Duration earlier =
+                known.stream().limit((known.size() + 1) / 2).sorted().toList().get((known.size() - 1) / 4);
+        boolean differs = known.size() > 2
+                && last.minus(earlier)
+                                .abs()
+                                .compareTo(Collections.max(List.of(earlier.dividedBy(3), Duration.ofSeconds(1))))
+                        > 0;
+        boolean isLatest = runs.get(runs.size() - 1).result() == PastRun.Result.OK;
+        return (isLatest ? "took " : "last success took ")
+                + Units.duration(last)
+                + (differs
+                        ? (last.compareTo(earlier) > 0 ? ", up from " : ", down from ") + Units.duration(earlier)
+                        : "");
+    }
+
+    private List<Duration> durations() {
+        return runs.stream().flatMap(run -> run.duration().stream()).toList();
+    }
+}

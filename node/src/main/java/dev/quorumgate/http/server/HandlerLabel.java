@@ -1,0 +1,25 @@
+package dev.quorumgate.http.server;
+
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import io.javalin.http.Context;
+import io.javalin.security.RouteRole;
+
+/**
+ * Marks a route whose requests are counted in {@code pushgateway_http_requests_total}.
+ *
+ * @param handler the value of the label {@code handler}
+ */
+public record HandlerLabel(String handler) implements RouteRole {
+    public static HandlerLabel as(String handler) {
+        return new HandlerLabel(handler);
+    }
+
+    /** Counts an answered request, if its route is marked. */
+    public static void count(Context ctx, NodeMetrics metrics) {
+        for (RouteRole role : ctx.routeRoles()) {
+            if (role instanceof HandlerLabel counted) {
+                metrics.countRequest(ctx.statusCode(), counted.handler, Requests.method(ctx));
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The usual push adds to counters that exist. This shortcut changes their numbers in a copy of the stored bytes, and decodes nothing.
+ * For ten counters it saves about 8 µs, which is 4 % of such a push, and for a hundred about 90 µs.
+ *
+ * <p>It counts no work for a series, unlike the general way. So the cases that it takes belong to the format of the log.
+ */
+final class CounterFastPath {
+    private static final VarHandle DOUBLES =
+            MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private static final byte VALUE_TAG = (1 << 3) | 1;
+    private static final byte CREATED_TAG = (3 << 3) | 2;
+
+    /** The tag and length of the counter, and the tag of its number. */
+    private static final int HEAD_BYTES = 3;
+
+    private CounterFastPath() {}
+
+    /** Returns the new totals; null if the push has a new series, an exemplar, or a number that needs a check. */
+    static @Nullable MetricFamily add(MetricFamily stored, MetricFamily pushed, Increment.Origin origin) {
+        double totalMax = origin == Increment.Origin.LEGACY_PUSH ? Double.POSITIVE_INFINITY : CheckedArithmetic.COUNT_MAX;
+        byte[] totals = stored.metrics().clone();
+        MetricCursor old = new MetricCursor(totals);
+        for (MetricCursor added = pushed.cursor(); added.nextMetric(); ) {
+            if (!advanceTo(added, old) || !isSimple(old) || !isSimple(added)) {
+                return null;
+            }
+            double total = number(old) + number(added);
+            if (number(added) < 0 || !(Math.abs(total) < totalMax)) {
+                return null;
+            }
+            DOUBLES.set(totals, old.valueStart() + HEAD_BYTES, total);
+        }
+        return MetricFamily.ofCanonical(pushed.metadata(), totals);
+    }
+
+    /** Moves {@code stored} on to the labels of {@code wanted}. Returns false if they do not follow. */
+    static boolean advanceTo(MetricCursor wanted, MetricCursor stored) {
+        while (stored.nextMetric()) {
+            if (stored.hasLabelsOf(wanted)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the metric is a counter with a number and at most a creation time. */
+    private static boolean isSimple(MetricCursor metric) {
+        byte[] bytes = metric.bytes();
+        int start = metric.valueStart();
+        int rest = start + HEAD_BYTES + Double.BYTES;
+        return rest <= metric.metricEnd()
+                && isLastField(metric, start, MetricType.COUNTER.valueTag())
+                && bytes[start + 2] == VALUE_TAG
+                && (rest == metric.metricEnd() || isLastField(metric, rest, CREATED_TAG));
+    }
+
+    private static boolean isLastField(MetricCursor metric, int at, byte tag) {
+        int length = metric.metricEnd() - at - 2;
+        return length >= 0 && metric.bytes()[at] == tag && metric.bytes()[at + 1] == length;
+    }
+
+    private static double number(MetricCursor metric) {
+        return (double) DOUBLES.get(metric.bytes(), metric.valueStart() + HEAD_BYTES);
+    }
+}

@@ -1,0 +1,157 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.proto.client.Bucket;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.Summary;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** The untyped families {@code x_bucket}, {@code x_sum} and {@code x_count} of one push. Together they are a histogram or a summary without its TYPE line. */
+final class UntypedDistribution {
+    private static final String BUCKET = "_bucket";
+    private static final String SUM = "_sum";
+    private static final String COUNT = "_count";
+    private static final List<String> SUFFIXES = List.of(BUCKET, SUM, COUNT);
+
+    private static final String BOUND = "le";
+    private static final Pattern NUMBER =
+            Pattern.compile("[-+]?(\\d{1,40}\\.?\\d{0,40}|\\.\\d{1,40})([eE][-+]?\\d{1,3})?");
+    private static final Pattern INFINITY = Pattern.compile("(?i)\\+?inf(inity)?");
+
+    private final String name;
+    private final Map<String, MetricFamily> bySuffix = new TreeMap<>();
+
+    private UntypedDistribution(String name) {
+        this.name = name;
+    }
+
+    /** Returns the families with such names, grouped by the name before the suffix. */
+    static Collection<UntypedDistribution> in(List<MetricFamily> pushed) {
+        Map<String, UntypedDistribution> byName = new TreeMap<>();
+        for (MetricFamily family : pushed) {
+            String name = family.name();
+            for (String suffix : SUFFIXES) {
+                if (family.type() == MetricType.UNTYPED && name.endsWith(suffix) && !name.equals(suffix)) {
+                    byName.computeIfAbsent(name.substring(0, name.length() - suffix.length()), UntypedDistribution::new)
+                            .bySuffix
+                            .put(suffix, family);
+                }
+            }
+        }
+        return byName.values();
+    }
+
+    String name() {
+        return name;
+    }
+
+    Collection<MetricFamily> families() {
+        return bySuffix.values();
+    }
+
+    /** Returns false for a name such as {@code file_count} that stands alone. That is as likely to be a gauge. */
+    boolean areDistribution() {
+        MetricFamily buckets = bySuffix.get(BUCKET);
+        if (buckets == null) {
+            return bySuffix.size() > 1;
+        }
+        MetricCursor first = buckets.cursor();
+        return first.nextMetric()
+                && first.labels().stream().anyMatch(label -> label.name().equals(BOUND));
+    }
+
+    /** Returns whether the joined family would collide with one of these. */
+    boolean collideWith(Function<String, Optional<MetricType>> types) {
+        return types.apply(name).filter(other -> other != type()).isPresent()
+                || SUFFIXES.stream()
+                        .anyMatch(suffix -> types.apply(name + suffix).isPresent());
+    }
+
+    private MetricType type() {
+        return bySuffix.containsKey(BUCKET) ? MetricType.HISTOGRAM : MetricType.SUMMARY;
+    }
+
+    /** Returns the family that the TYPE line would have given. */
+    MetricFamily joined() throws NotAddableException {
+        Map<PushedMetric, Histogram.Builder> series = new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
+        for (Map.Entry<String, MetricFamily> part : bySuffix.entrySet()) {
+            for (MetricCursor metric = part.getValue().cursor(); metric.nextMetric(); ) {
+                List<Label> labels = metric.labels();
+                List<Label> others = labels.stream()
+                        .filter(label -> !label.name().equals(BOUND))
+                        .toList();
+                Histogram.Builder values = series.computeIfAbsent(
+                        new PushedMetric(others, new byte[0], Optional.empty(), true), any -> Histogram.newBuilder());
+                try {
+                    set(values, part.getKey(), labels, CheckedArithmetic.number(metric));
+                } catch (NotAddableException e) {
+                    throw new NotAddableException(
+                            NotAddableException.subject(part.getValue().name() + Label.format(labels)) + e.getMessage()
+                                    + "; declare it as a gauge if it is no part of a " + type().word());
+                }
+            }
+        }
+        MetricFamily.Builder joined = new MetricFamily.Builder();
+        series.forEach(
+                (metric, values) -> joined.add(metric.labels(), message(values).toByteArray()));
+        return joined.build(FamilyMetadata.of(name, type()));
+    }
+
+    private void set(Histogram.Builder values, String suffix, List<Label> labels, double value)
+            throws NotAddableException {
+        Optional<String> bound = labels.stream()
+                .filter(label -> label.name().equals(BOUND))
+                .map(Label::value)
+                .findAny();
+        if (bound.isPresent() != suffix.equals(BUCKET)
+                || labels.stream().anyMatch(label -> label.name().equals("quantile"))) {
+            throw new NotAddableException("exactly the buckets must have the label le, and no part the label quantile");
+        }
+        if (suffix.equals(SUM)) {
+            values.setSampleSum(value);
+        } else if (!(value >= 0 && value < CheckedArithmetic.COUNT_MAX && value == Math.rint(value))) {
+            throw new NotAddableException("the count is not a whole number between 0 and 2^53");
+        } else if (bound.isEmpty()) {
+            values.setSampleCount((long) value);
+        } else {
+            values.addBucket(
+                    Bucket.newBuilder().setUpperBound(bound(bound.get())).setCumulativeCount((long) value));
+        }
+    }
+
+    private static double bound(String text) throws NotAddableException {
+        if (INFINITY.matcher(text).matches()) {
+            return Double.POSITIVE_INFINITY;
+        }
+        if (!NUMBER.matcher(text).matches()) {
+            throw new NotAddableException("the label le is not a number");
+        }
+        return Double.parseDouble(text);
+    }
+
+    private Metric message(Histogram.Builder values) {
+        if (type() == MetricType.HISTOGRAM) {
+            return Metric.newBuilder().setHistogram(values).build();
+        }
+        Summary.Builder summary = Summary.newBuilder();
+        if (values.hasSampleCount()) {
+            summary.setSampleCount(values.getSampleCount());
+        }
+        if (values.hasSampleSum()) {
+            summary.setSampleSum(values.getSampleSum());
+        }
+        return Metric.newBuilder().setSummary(summary).build();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.quorumgate.state.command;
+
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/** Collects series of one group for a {@link Command.ChangeSeries}. For one thread, and for one use. */
+public final class SeriesChangeBuilder {
+    /** A command can pause only between two items. */
+    private static final int ITEM_SERIES_MAX = 64;
+
+    private static final int ITEM_BYTES_MAX = 8 << 10;
+
+    private final GroupingKey key;
+    private final List<MetricFamily> items = new ArrayList<>();
+    private long count;
+
+    public SeriesChangeBuilder(GroupingKey key) {
+        this.key = key;
+    }
+
+    /** Chooses a family with all series that it will have when the command is applied. */
+    public void addAll(MetricFamily family) {
+        items.add(MetricFamily.empty(nameOf(family)));
+        count += family.metricCount();
+    }
+
+    /** Chooses the series that pass a test, which may read their labels. */
+    public void add(MetricFamily family, Predicate<MetricCursor> isChosen) {
+        MetricFamily.Builder item = new MetricFamily.Builder();
+        int inItem = 0;
+        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+            if (isChosen.test(metric)) {
+                item.addLabels(metric);
+                count++;
+                if (++inItem == ITEM_SERIES_MAX || item.byteCount() >= ITEM_BYTES_MAX) {
+                    items.add(item.build(nameOf(family)));
+                    inItem = 0;
+                }
+            }
+        }
+        if (inItem > 0) {
+            items.add(item.build(nameOf(family)));
+        }
+    }
+
+    /** Returns the number of chosen series. */
+    public long count() {
+        return count;
+    }
+
+    public Command.ChangeSeries command(Command.SeriesAction action) {
+        return new Command.ChangeSeries(key, action, items, OptionalLong.empty(), false);
+    }
+
+    private static FamilyMetadata nameOf(MetricFamily family) {
+        return FamilyMetadata.of(family.name(), MetricType.UNTYPED);
+    }
+}

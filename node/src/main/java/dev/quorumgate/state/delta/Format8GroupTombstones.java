@@ -1,0 +1,67 @@
+package dev.quorumgate.state.delta;
+
+import dev.quorumgate.state.view.GroupTombstones;
+import dev.quorumgate.state.view.Group;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** How entries of format 8 choose the {@link GroupTombstones} to keep. */
+final class Format8GroupTombstones {
+    /** For each job, this many with trouble, and this many without. */
+    private static final int EACH_MAX = 10;
+
+    private static final long BYTES_MAX = 2 << 20;
+    private static final long LATER_RUN_NANOS = Duration.ofHours(1).toNanos();
+
+    private Format8GroupTombstones() {}
+
+    /** Adds a group, and drops others if there are too many. */
+    static GroupTombstones admitting(GroupTombstones gone, Group group) {
+        if (!GroupTombstones.fits(group)) {
+            return gone;
+        }
+        GroupTombstones next = gone.withRunsOf(group);
+        List<Group> all = next.ofJob(group.key().job());
+        List<Group> alike = all.stream()
+                .filter(each -> each.runs().hasTrouble() == group.runs().hasTrouble())
+                .sorted(GroupTombstones.OLDEST_FIRST)
+                .toList();
+        if (alike.size() > EACH_MAX) {
+            // Containers that die one after the other are noticed by the oldest starts.
+            boolean isStillBad = group.runs().hasTrouble()
+                    && all.stream()
+                            .allMatch(each -> each.runs().hasTrouble()
+                                    || each.pushSequence() < alike.get(0).pushSequence()
+                                    || !Format8HostName.of(each.key())
+                                            .doesTheWorkOf(Format8HostName.of(
+                                                    alike.get(0).key())));
+            next = dropping(next, alike.get(isStillBad ? EACH_MAX - 1 : 0));
+        }
+        while (next.bytes() > BYTES_MAX) {
+            next = dropping(next, Objects.requireNonNull(next.byWorth().firstKey()));
+        }
+        return next;
+    }
+
+    /** The containers for which a good one has made up go with it, or they would be failing again. */
+    private static GroupTombstones dropping(GroupTombstones gone, Group group) {
+        GroupTombstones next = gone.without(group.key());
+        for (Group older : group.runs().hasTrouble()
+                ? List.<Group>of()
+                : next.ofJob(group.key().job())) {
+            if (older.runs().hasTrouble() && older.pushSequence() < group.since() && makesUpFor(group, older)) {
+                next = next.without(older.key());
+            }
+        }
+        return next;
+    }
+
+    private static boolean makesUpFor(Group good, Group bad) {
+        Format8HostName later = Format8HostName.of(good.key());
+        Format8HostName earlier = Format8HostName.of(bad.key());
+        return earlier.isGenerated()
+                && later.doesTheWorkOf(earlier)
+                && (!earlier.cronJob().isEmpty() || good.firstRunNanos() - bad.firstRunNanos() >= LATER_RUN_NANOS);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.quorumgate.state.delta;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.command.NameClashes;
+import dev.quorumgate.state.view.FamilyIndexEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the {@linkplain NameClashes clashes} between stored families, and decides which of them is exposed. */
+final class NameClashResolver {
+    private NameClashResolver() {}
+
+    /** Returns the families whose exposed type collides with that of {@code named}, sorted by name. */
+    static List<FamilyIndexEntry> of(FamilyIndexEntry named, SortedTree<String, FamilyIndexEntry> byName) {
+        List<FamilyIndexEntry> colliding = new ArrayList<>();
+        for (NameClashes.Colliding other :
+                NameClashes.of(named.name(), named.type(), name -> typeOf(byName.get(name)))) {
+            colliding.add(Objects.requireNonNull(byName.get(other.name())));
+        }
+        return colliding;
+    }
+
+    private static @Nullable MetricType typeOf(@Nullable FamilyIndexEntry family) {
+        return family == null ? null : family.type();
+    }
+
+    /** Returns whether {@code first} hides {@code second} if they collide. */
+    static boolean precedes(FamilyIndexEntry first, FamilyIndexEntry second) {
+        long since = first.exposedSince();
+        long otherSince = second.exposedSince();
+        return since != otherSince ? since < otherSince : CodePointOrder.compare(first.name(), second.name()) < 0;
+    }
+}

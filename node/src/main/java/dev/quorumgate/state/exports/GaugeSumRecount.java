@@ -1,0 +1,48 @@
+package dev.quorumgate.state.exports;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.entry.Totals;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.GroupFamily;
+import java.util.TreeMap;
+
+/** Takes the parts of silent processes out of sums of levels. That is no push, so no time of the group or of its series changes. */
+public record GaugeSumRecount(EntryContext entry, GroupingKey key) {
+    /** Returns a family with those of the chosen series computed anew that need it. */
+    public GroupFamily of(GroupFamily stored, MetricFamily chosen) {
+        Totals totals = entry.totals();
+        SendersDelta senders = new SendersDelta(entry.history(), entry.work(), key.job(), entry.timeNanos());
+        ExportedGauges gauges = new ExportedGauges(entry.history().senders());
+        SeriesTree series = totals.seriesOf(stored);
+        SeriesTree found = series.among(chosen, totals::spend);
+        MetricFamily current = found.family(stored.metadata());
+        GaugeSums sums = new GaugeSums(new ProcessTables(senders), entry, modeOf(current), warning -> {});
+        MetricFamily.Builder changed = new MetricFamily.Builder();
+        for (MetricCursor sum = current.cursor(); sum.nextMetric(); ) {
+            changed.add(
+                    sum,
+                    gauges.needsRecount(stored.name(), sum, entry.timeNanos())
+                            ? sums.sum(stored.name(), sum.labels(), new TreeMap<>())
+                            : sum.value());
+        }
+        senders.endAttempt(true);
+        senders.store(0, Long.MAX_VALUE);
+        return totals.compact(
+                stored.with(series.with(found.withValuesOf(changed.build(stored.metadata())), totals::spend)));
+    }
+
+    private GaugeMode modeOf(MetricFamily family) {
+        if (!entry.format().supportsRecentSums()) {
+            return GaugeMode.SUM;
+        }
+        Aggregation aggregation = entry.groups().aggregationOf(key).orElse(Aggregation.DEFAULT);
+        return Increments.modeOf(family, aggregation, entry.totals()::spend);
+    }
+}

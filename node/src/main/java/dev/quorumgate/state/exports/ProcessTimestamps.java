@@ -1,0 +1,39 @@
+package dev.quorumgate.state.exports;
+
+import dev.quorumgate.state.senders.KnownProcess;
+import dev.quorumgate.state.senders.Sender;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
+
+/** Finds the cluster times in the rows of {@link ProcessTables}. Times by a sender's own clock identify its streams, and must stay. */
+public final class ProcessTimestamps {
+    private ProcessTimestamps() {}
+
+    public static Sender mapped(Sender row, LongUnaryOperator map) {
+        SortedMap<Long, byte[]> changed = new TreeMap<>();
+        byte[] value = row.values().get(ProcessTables.VALUE);
+        if (value != null) {
+            changed.put(ProcessTables.VALUE, mapped(value, map));
+        }
+        return new Sender(
+                row.id(),
+                row.share(),
+                row.startNanos(),
+                map.applyAsLong(row.seenNanos()),
+                row.hasReturned(),
+                row.values().with(changed));
+    }
+
+    /** A row does not name its table, but a process has an odd length. A {@link LastStreamStart} may pass as a part, which can only cost a warning. */
+    private static byte[] mapped(byte[] value, LongUnaryOperator map) {
+        if (value.length % GaugeContribution.BYTES == 0) {
+            return GaugeContribution.encode(GaugeContribution.decode(value, null).stream()
+                    .map(part -> part.at(map.applyAsLong(part.timeNanos())))
+                    .toList());
+        }
+        return value.length % 2 == 0
+                ? value
+                : KnownProcess.decode(value).withClusterTimes(map).encode();
+    }
+}

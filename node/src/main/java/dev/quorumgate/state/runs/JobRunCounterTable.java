@@ -1,0 +1,44 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.tree.SortedTree;
+import java.util.Objects;
+
+/**
+ * The ledgers by job. A job that only pushes has none, unless a rule has conditions for it. Immutable.
+ *
+ * @param describedBytes the estimated size of all descriptions
+ */
+public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long describedBytes, long hash) {
+    public static final JobRunCounterTable EMPTY = new JobRunCounterTable(SortedTree.empty(CodePointOrder.INSTANCE), 0, 0);
+
+    /** A description outlasts the groups of its job, so their limits do not bound it. This belongs to the format of the log. */
+    private static final long DESCRIBED_BYTES_MAX = 8 << 20;
+
+    private static final long DESCRIPTION_BYTES_MAX = 3000;
+
+    public JobRunCounters of(String job) {
+        return Objects.requireNonNullElse(byJob.get(job), JobRunCounters.EMPTY);
+    }
+
+    public boolean hasRoomFor(JobRunCounters.Description next) {
+        return next.bytes() <= DESCRIPTION_BYTES_MAX
+                && describedBytes - bytesOf(of(next.key().job())) + next.bytes() <= DESCRIBED_BYTES_MAX;
+    }
+
+    public JobRunCounterTable with(String job, JobRunCounters next) {
+        JobRunCounters old = byJob.get(job);
+        boolean isEmpty = next.equals(JobRunCounters.EMPTY);
+        if (old == null && isEmpty) {
+            return this;
+        }
+        return new JobRunCounterTable(
+                isEmpty ? byJob.without(job) : byJob.with(job, next),
+                describedBytes + bytesOf(next) - (old == null ? 0 : bytesOf(old)),
+                hash + (isEmpty ? 0 : next.hash(job)) - (old == null ? 0 : old.hash(job)));
+    }
+
+    private static long bytesOf(JobRunCounters ledger) {
+        return ledger.description().map(JobRunCounters.Description::bytes).orElse(0L);
+    }
+}

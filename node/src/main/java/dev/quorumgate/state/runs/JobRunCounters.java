@@ -1,0 +1,182 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.SelectorMatcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What is known about a job as a whole: the counts of its runs. The constants belong to the format of the log.
+ *
+ * @param counts for each {@link Result}
+ * @param open runs whose result counts once its time has come, unless they report again. So a counter grows without a log entry, and never falls
+ * @param longestSeconds about the longest recent duration, plus one; 0 if none is known
+ * @param failedAtNanos the latest time at which a run has counted as other than ok
+ * @param hasPinged whether only its pings count
+ * @param description the settings that format 8 has stored for the whole job
+ */
+public record JobRunCounters(
+        List<Long> counts,
+        List<Open> open,
+        long longestSeconds,
+        long failedAtNanos,
+        boolean hasPinged,
+        Optional<Description> description) {
+    public static final JobRunCounters EMPTY = new JobRunCounters(List.of(0L, 0L, 0L), List.of(), 0, 0, false, Optional.empty());
+
+    private static final int OPEN_MAX = 1000;
+    private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
+    private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
+
+    /** What became of a run. */
+    public enum Result {
+        OK(0),
+        FAILED(1),
+        UNFINISHED(2);
+
+        private final int position;
+
+        Result(int position) {
+            this.position = position;
+        }
+
+        public int position() {
+            return position;
+        }
+    }
+
+    /** A run that counts at this time, in Unix nanoseconds. */
+    public record Open(long id, long dueNanos, Result result) {}
+
+    /** The settings, with the group, the client and the time of the ping that has changed them. */
+    public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {
+        private static final int OWN_BYTES = 400;
+
+        public long hash() {
+            return Hash64.mix(Hash64.mix(settings.hash(), key.hash64()), sinceNanos + Hash64.of(source));
+        }
+
+        public long bytes() {
+            return OWN_BYTES
+                    + 2L * key.encoded().length
+                    + settings.timing().map(timing -> timing.cron().length()).orElse(0);
+        }
+    }
+
+    public JobSettings settings() {
+        return description.map(Description::settings).orElse(JobSettings.NONE);
+    }
+
+    /** Returns a count at a time, with the open runs whose time has come. */
+    public long count(Result result, long nowNanos) {
+        return counts.get(result.position)
+                + open.stream()
+                        .filter(run -> run.result == result && run.dueNanos < nowNanos)
+                        .count();
+    }
+
+    /** Returns the ledger in which the open runs count whose time has come. */
+    public JobRunCounters at(long nowNanos) {
+        JobRunCounters next = this;
+        boolean hasDue = false;
+        for (Open run : open) {
+            if (run.dueNanos < nowNanos) {
+                next = next.counting(run.result, run.dueNanos);
+                hasDue = true;
+            }
+        }
+        return hasDue
+                ? next.withOpen(
+                        open.stream().filter(run -> run.dueNanos >= nowNanos).toList())
+                : this;
+    }
+
+    public JobRunCounters counting(Result result, long timeNanos) {
+        List<Long> next = new ArrayList<>(counts);
+        next.set(result.position, counts.get(result.position) + 1);
+        return new JobRunCounters(
+                List.copyOf(next),
+                open,
+                longestSeconds,
+                result == Result.OK ? failedAtNanos : Math.max(failedAtNanos, timeNanos),
+                hasPinged,
+                description);
+    }
+
+    public boolean isOpen(long id) {
+        return open.stream().anyMatch(run -> run.id == id);
+    }
+
+    /** Without room, a start is not watched, and another result counts at once. */
+    public JobRunCounters opening(Open run) {
+        JobRunCounters rest = closing(run.id);
+        if (rest.open.size() >= OPEN_MAX) {
+            return run.result == Result.UNFINISHED ? this : counting(run.result, run.dueNanos);
+        }
+        return withOpen(Stream.concat(rest.open.stream(), Stream.of(run)).toList());
+    }
+
+    public JobRunCounters closing(long id) {
+        return isOpen(id) ? withOpen(open.stream().filter(run -> run.id != id).toList()) : this;
+    }
+
+    private JobRunCounters withOpen(List<Open> next) {
+        return new JobRunCounters(counts, next, longestSeconds, failedAtNanos, hasPinged, description);
+    }
+
+    /** Each run makes an earlier long one count a little less. */
+    public JobRunCounters took(Duration duration) {
+        return new JobRunCounters(
+                counts,
+                open,
+                Math.max(duration.toSeconds() + 1, longestSeconds - longestSeconds / 50),
+                failedAtNanos,
+                hasPinged,
+                description);
+    }
+
+    public JobRunCounters with(Optional<Description> next) {
+        return new JobRunCounters(counts, open, longestSeconds, failedAtNanos, hasPinged, next);
+    }
+
+    public JobRunCounters pinged() {
+        return new JobRunCounters(counts, open, longestSeconds, failedAtNanos, true, description);
+    }
+
+    /** Returns the time that a run of a group may take. A new container has no durations of its own, so those of its job count. */
+    public Duration runLimit(GroupingKey key, PingHistory pings, JobSettings stated, Rules rules, SelectorMatcher matching) {
+        return rules.first(key, Rule::maxDuration, matching)
+                .or(stated::maxDuration)
+                .or(() -> rules.first(key, Rule::grace, matching))
+                .or(stated::grace)
+                .orElseGet(() -> pings.ended().stream()
+                        .flatMap(run -> run.duration().stream())
+                        .max(Comparator.naturalOrder())
+                        .or(() ->
+                                Optional.of(Duration.ofSeconds(longestSeconds)).filter(known -> !known.isZero()))
+                        .map(longest ->
+                                Collections.max(List.of(RUN_LIMIT_MIN, Duration.ofMinutes(2 * longest.toMinutes()))))
+                        .orElse(FIRST_RUN_LIMIT));
+    }
+
+    long hash(String job) {
+        long hash = Hash64.mix(Hash64.mix(Hash64.of(job), longestSeconds), failedAtNanos);
+        hash = hasPinged ? Hash64.mix(hash, 1) : hash;
+        for (long count : counts) {
+            hash = Hash64.mix(hash, count);
+        }
+        for (Open run : open) {
+            hash = Hash64.mix(Hash64.mix(hash, run.id), run.dueNanos + run.result.position);
+        }
+        return Hash64.mix(hash, description.map(Description::hash).orElse(0L));
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.TimeFamilies;
+import java.util.function.Predicate;
+
+/**
+ * Creates a view with only some of the groups. It shares the index of names with the whole view, because a copy for each request would take
+ * a tenth of the heap.
+ */
+final class FilteredView {
+    private FilteredView() {}
+
+    static StateView of(StateView view, Predicate<GroupingKey> isKept) {
+        SortedTree<GroupingKey, Group> groups = view.byKey().filter(isKept);
+        long series = 0;
+        for (Leaf<GroupingKey, Group> leaf : groups) {
+            for (int i = 0; i < leaf.size(); i++) {
+                series += TimeFamilies.EACH + leaf.value(i).families().seriesCount();
+            }
+        }
+        History history = view.history()
+                .with(view.history().trash().filter(isKept))
+                .with(view.history().refused().filter(isKept))
+                .with(view.history().gone().filter(isKept));
+        return new StateView(
+                view.position(),
+                series,
+                groups,
+                view.byName(),
+                view.labelNameSets(),
+                history,
+                view.rules(),
+                view.backlog(),
+                view.storedFormat());
+    }
+}

@@ -1,0 +1,48 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.state.series.SeriesTree;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the memory that an old view keeps. It shares everything else with later views. */
+public final class RetainedSizeEstimator {
+    /** The estimated size of the objects of a group. */
+    private static final int GROUP_BYTES = 150;
+
+    /** The same for a series in a tree. */
+    private static final int SERIES_BYTES = 60;
+
+    private long sum;
+
+    private RetainedSizeEstimator() {}
+
+    /** Returns the size of the groups and families that were replaced or deleted, and that the trash does not keep anyway. The time depends on their number. */
+    public static long between(StateView old, StateView newer) {
+        RetainedSizeEstimator replaced = new RetainedSizeEstimator();
+        newer.byKey().visitDifferences(old.byKey(), (key, before, after) -> {
+            DeletedGroup deleted =
+                    after == null ? newer.history().trash().byKey().get(key) : null;
+            replaced.add(before, deleted == null ? after : deleted.group());
+        });
+        return replaced.sum;
+    }
+
+    private void add(@Nullable Group old, @Nullable Group newer) {
+        if (old != null) {
+            sum += GROUP_BYTES;
+            (newer == null ? GroupFamilies.none() : newer.families())
+                    .visitDifferences(old.families(), (name, before, after) -> addFamily(before, after));
+        }
+    }
+
+    private void addFamily(@Nullable GroupFamily old, @Nullable GroupFamily newer) {
+        SeriesTree before = old == null ? null : old.tree();
+        SeriesTree after = newer == null ? null : newer.tree();
+        if (before != null && after != null) {
+            after.byLabels().visitDifferences(before.byLabels(), (labels, value, now) -> {
+                sum += value == null ? 0 : SERIES_BYTES + value.fields().length + (now == null ? labels.length : 0);
+            });
+        } else if (old != null) {
+            sum += old.byteCount() + (before == null ? 0 : (long) SERIES_BYTES * before.size());
+        }
+    }
+}

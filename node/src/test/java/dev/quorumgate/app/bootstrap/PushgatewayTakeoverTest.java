@@ -1,0 +1,214 @@
+package dev.quorumgate.app.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.config.NodeConfigReader;
+import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.MemoryLog;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.proto.client.MetricType;
+import dev.quorumgate.proto.client.Summary;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.storage.folder.TakeoverMarkerFile;
+import dev.quorumgate.storage.pushgateway.GobFiles;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PushgatewayTakeoverTest {
+    private final MemoryLog log = new MemoryLog();
+    private final List<String> progress = new ArrayList<>();
+
+    @TempDir
+    Path volume;
+
+    @Test
+    void isDueUntilItIsComplete() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")));
+        PushgatewayTakeover.due(config).orElseThrow().begin();
+        Files.createFile(config.storage().resolve("identity")); // and then the start fails
+
+        PushgatewayTakeover.due(config).orElseThrow().run(log, log, progress::add);
+
+        assertThat(group("a").pushTimeNanos()).isEqualTo(5_000_000_000L);
+        assertThat(PushgatewayTakeover.due(config)).isEmpty();
+    }
+
+    @Test
+    void warnsOfAFileThatItHasNotRead() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")));
+        Path file = config.pushgatewayFile().orElseThrow();
+        Path aside = Files.move(file, volume.resolve("aside"));
+        PushgatewayTakeover.due(config).orElseThrow().run(log, log, progress::add);
+        Files.createFile(config.storage().resolve("identity"));
+        Files.move(aside, file);
+
+        assertThat(warningsOfAStart(config)).singleElement().asString().contains("quorumgate import " + file);
+        new TakeoverMarkerFile(config.storage()).finish(file);
+        assertThat(warningsOfAStart(config)).isEmpty();
+        Files.write(file, GobFiles.of());
+        assertThat(warningsOfAStart(config)).hasSize(1);
+    }
+
+    private static List<String> warningsOfAStart(NodeConfig config) throws IOException {
+        try (Logs logs = Logs.open()) {
+            assertThat(PushgatewayTakeover.due(config)).isEmpty();
+            return logs.events().stream().map(Object::toString).toList();
+        }
+    }
+
+    @Test
+    void aNewMemberLeavesItsFileOutOfAClusterThatHasNeverImported() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")), "--cluster.join=127.0.0.1:1");
+
+        PushgatewayTakeover.due(config).orElseThrow().run(log, log, progress::add);
+
+        assertThat(log.latest().byKey().isEmpty()).isTrue();
+    }
+
+    @Test
+    void waitsForAMemberThatIsStillTakingOver() throws Exception {
+        NodeReport done = SampleReport.of("n2").build();
+        NodeReport busy =
+                new NodeReport(done.message().toBuilder().setTakingOver(true).build());
+        Iterator<NodeReport> reports = List.of(busy, busy, done).iterator();
+
+        PushgatewayTakeover.due(config(GobFiles.of()))
+                .orElseThrow()
+                .awaitOthers(
+                        () -> CompletableFuture.completedFuture(new ClusterView(
+                                SampleReport.MEMBERS, Map.of(done.self().id(), reports.next()), Map.of())),
+                        progress::add);
+
+        assertThat(reports).isExhausted();
+        assertThat(progress).singleElement().asString().contains("member n2");
+    }
+
+    @Test
+    void keepsAGroupWhoseMetricsContradictEachOther() throws Exception {
+        PushgatewayGroup group = GobFiles.group("a", 5, "m", "x_count");
+        List<MetricFamily> families = new ArrayList<>(group.families());
+        families.add(MetricFamily.newBuilder()
+                .setName("x")
+                .setType(MetricType.SUMMARY)
+                .addMetric(Metric.newBuilder().setSummary(Summary.getDefaultInstance()))
+                .build());
+
+        PushgatewayTakeover.due(config(GobFiles.of(group.with(families)))).orElseThrow().run(log, log, progress::add);
+
+        assertThat(group("a").familyNames()).containsExactly("m", "x", "x_count");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "raft"})
+    void isNotDueForAFolderThatWasUsedBefore(String entry) throws Exception {
+        NodeConfig config = config(new byte[] {1, 2, 3});
+        Files.createFile(config.storage().resolve(entry));
+
+        assertThat(PushgatewayTakeover.due(config)).isEmpty();
+    }
+
+    @Test
+    void ignoresTheLimitsOfNewPushes() throws Exception {
+        PushgatewayGroup[] groups = IntStream.range(0, 600)
+                .mapToObj(i -> GobFiles.group("job" + i, 5, "m", "ü.x"))
+                .toArray(PushgatewayGroup[]::new);
+
+        PushgatewayTakeover.due(config(GobFiles.of(groups), "--limit.groups=1", "--limit.series-per-push=1"))
+                .orElseThrow()
+                .run(log, log, progress::add);
+
+        assertThat(log.latest().pushedSeriesCount()).isEqualTo(1200);
+    }
+
+    @Test
+    void leavesOutOnlyTheMetricsThatCannotBeStored() throws Exception {
+        PushgatewayTakeover.due(config(GobFiles.of(GobFiles.group("a", 5, "", "m", "quorumgate_x"))))
+                .orElseThrow()
+                .run(log, log, progress::add);
+
+        assertThat(group("a").familyNames()).containsExactly("m");
+        assertThat(group("a").isLastPushSuccessful()).isTrue();
+    }
+
+    @Test
+    void waitsWhileTheClusterCannotStore() throws Exception {
+        AtomicInteger failures = new AtomicInteger(2);
+        CommandLog flaky = (command, waited, isWanted) -> failures.getAndDecrement() > 0
+                ? CompletableFuture.failedFuture(new NotAppendedException("no leader"))
+                : log.append(command);
+
+        PushgatewayTakeover.due(config(GobFiles.of(GobFiles.group("a", 5, "m"))))
+                .orElseThrow()
+                .run(log, flaky, progress::add);
+
+        assertThat(group("a").familyNames()).containsExactly("m");
+        assertThat(progress).last().asString().contains("is waiting", "no leader");
+    }
+
+    @Test
+    void namesTheFlagForAGroupThatIsTooLarge() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m".repeat(2000))), "--push.max-body-size=1KiB");
+
+        assertThatIOException()
+                .isThrownBy(() -> PushgatewayTakeover.due(config))
+                .withMessageContainingAll("{job=\"a\"}", "--push.max-body-size");
+    }
+
+    @Test
+    void theGateHoldsRequestsUntilItOpens() {
+        TakeoverGate gate = new TakeoverGate(() -> "taking over");
+        CompletableFuture<Outcome> write =
+                gate.before((CommandLog) log, Duration.ofMinutes(1)).append(new Command.Wipe());
+        CompletableFuture<StateView> read =
+                gate.before((StateReader) log, Duration.ofMinutes(1)).linearizable();
+
+        assertThatThrownBy(gate.before((CommandLog) log, Duration.ZERO).append(new Command.Wipe())::join)
+                .hasCauseInstanceOf(NotAppendedException.class)
+                .hasMessageContaining("taking over");
+        assertThat(List.of(write, read)).noneMatch(CompletableFuture::isDone);
+        gate.open();
+        assertThat(write).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(read).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    private Group group(String job) {
+        return Objects.requireNonNull(log.latest().byKey().get(GroupingKey.ofJob(job)));
+    }
+
+    private NodeConfig config(byte[] file, String... flags) throws Exception {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.add("--persistence.file=" + Files.write(volume.resolve("pg.data"), file));
+        NodeConfig config = NodeConfigReader.read(all, Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", volume + "/none"));
+        Files.createDirectories(config.storage());
+        return config;
+    }
+}

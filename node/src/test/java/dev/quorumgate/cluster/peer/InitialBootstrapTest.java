@@ -1,0 +1,549 @@
+package dev.quorumgate.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.FreePorts;
+import dev.quorumgate.cluster.model.GroupDigest;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.raft.base.PeerRequests;
+import dev.quorumgate.cluster.raft.base.ProposeResult;
+import dev.quorumgate.cluster.raft.base.ReadIndexResult;
+import dev.quorumgate.common.grpc.RpcChannels;
+import dev.quorumgate.common.grpc.RpcServer;
+import dev.quorumgate.proto.peer.GreetReply;
+import dev.quorumgate.proto.peer.GreetRequest;
+import dev.quorumgate.proto.peer.IsMemberReply;
+import dev.quorumgate.proto.peer.JoinReply;
+import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.proto.peer.PeerServiceGrpc;
+import dev.quorumgate.storage.codec.Proposal;
+import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.folder.BootstrapIds;
+import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.folder.NodeIdentity;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: nobody votes who may have forgotten a vote. Method: real greetings between nodes that have nothing else. */
+class InitialBootstrapTest {
+    @TempDir
+    Path temp;
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private InitialMembers members;
+    private String olderVersion = "";
+
+    /** A node that can greet and be greeted. */
+    private final class Node implements AutoCloseable {
+        final List<String> waiting = new CopyOnWriteArrayList<>();
+        final DataDirectory folder;
+        final RpcServer server;
+        final InitialBootstrap firstStart;
+        final BootstrapHandshake handshake;
+
+        Node(String name, InitialMembers initialMembers) throws IOException {
+            this(name, initialMembers, initialMembers.named(name).orElseThrow().adminPort());
+        }
+
+        Node(String name, InitialMembers initialMembers, int port) throws IOException {
+            folder = DataDirectory.open(temp.resolve(name));
+            DataDirectory.Identity identity = folder.identity()
+                    .orElse(DataDirectory.Identity.fresh(
+                            name,
+                            BootstrapIds.ofList(initialMembers.canonical()),
+                            "folder-" + System.nanoTime(),
+                            initialMembers.canonical()));
+            folder.mark(identity);
+            handshake = new BootstrapHandshake(new NodeIdentity(folder, identity), false);
+            InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+            PeerEndpoint endpoint = new PeerEndpoint(
+                    identity::clusterId,
+                    handshake,
+                    new NotTakingPart(),
+                    (index, withRefusedPushes, timeout) ->
+                            CompletableFuture.failedFuture(new IOException("not asked here")),
+                    new PeerNotifications() {
+                        @Override
+                        public void exits(NodeId member, String reason) {}
+
+                        @Override
+                        public void pushesRefused(boolean refused, long term) {}
+
+                        @Override
+                        public void compared(boolean holdsTheSame, long index) {}
+
+                        @Override
+                        public void leaderless(NodeId id) {}
+
+                        @Override
+                        public void askedByAnotherCluster(String clusterId, String peerId) {}
+                    });
+            server = RpcServer.start(
+                    address,
+                    Optional.empty(),
+                    1 << 20,
+                    List.of(name.equals(olderVersion) ? asBefore(endpoint).bindService() : endpoint.bindService()));
+            RpcChannels channels = new RpcChannels(Optional.empty());
+            PeerClient client = new PeerClient(identity::clusterId, channels);
+            open.push(endpoint);
+            open.push(channels);
+            open.push(this);
+            firstStart = new InitialBootstrap(initialMembers, handshake, client);
+        }
+
+        /** On a thread of its own: the common pool may have one only, on two cores. */
+        CompletableFuture<Void> start() {
+            return CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            firstStart.await(waiting::add);
+                        } catch (IOException | InterruptedException e) {
+                            throw new IllegalStateException(e.getMessage(), e);
+                        }
+                    },
+                    task -> new Thread(task).start());
+        }
+
+        String clusterId() {
+            return handshake.identity().clusterId();
+        }
+
+        boolean isFounded() {
+            return handshake.identity().founded();
+        }
+
+        @Override
+        public void close() throws IOException {
+            server.close();
+            folder.close();
+        }
+    }
+
+    @BeforeEach
+    void chooseAddresses() {
+        chooseAddresses("n1", "n2", "n3");
+    }
+
+    private void chooseAddresses(String... names) {
+        List<Member> all = new ArrayList<>();
+        for (String name : names) {
+            all.add(new Member(name, "127.0.0.1", 1 + all.size(), FreePorts.take()));
+        }
+        members = new InitialMembers(all);
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+
+    @Test
+    void formsTheClusterOnceAllThreeHaveMet() throws Exception {
+        Node first = new Node("n1", members);
+        Node second = new Node("n2", members);
+        CompletableFuture<Void> started = CompletableFuture.allOf(first.start(), second.start());
+        await().until(() -> first.waiting.stream()
+                .anyMatch(text -> text.startsWith("bootstrap is waiting for n3 to respond at 127.0.0.1:")));
+        assertThat(started).isNotDone();
+
+        new Node("n3", members).start().join();
+
+        started.join();
+        assertThat(first.isFounded()).isTrue();
+        assertThat(second.isFounded()).isTrue();
+    }
+
+    /** Their id follows from the data folders of all. */
+    @Test
+    void formsAClusterOfFiveOnlyWhenAllArePresent() throws Exception {
+        chooseAddresses("n1", "n2", "n3", "n4", "n5");
+        List<Node> nodes = new ArrayList<>();
+        for (String name : List.of("n1", "n2", "n3", "n4")) {
+            nodes.add(new Node(name, members));
+        }
+        List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
+        await().until(() -> nodes.get(0).waiting.stream()
+                .anyMatch(text -> text.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:")));
+        assertThat(started).noneMatch(CompletableFuture::isDone);
+
+        nodes.add(new Node("n5", members));
+        nodes.get(4).start().join();
+
+        started.forEach(CompletableFuture::join);
+        assertThat(nodes.stream().map(Node::clusterId).distinct()).hasSize(1);
+    }
+
+    @Test
+    void givesEachNewClusterOfTheSameMembersItsOwnId() throws Exception {
+        List<Node> first = founded();
+        first.forEach(this::lose);
+        List<Node> second = founded();
+
+        assertThat(first.stream().map(Node::clusterId).distinct()).hasSize(1);
+        assertThat(second.stream().map(Node::clusterId).distinct()).hasSize(1);
+        assertThat(second.get(0).clusterId())
+                .isNotEqualTo(first.get(0).clusterId())
+                .isNotEqualTo(BootstrapIds.ofList(members.canonical()));
+    }
+
+    /** It crashed after it had answered the others, before they had answered it. */
+    @Test
+    void joinsTheOthersWhenTheyHaveStartedMeanwhile() throws Exception {
+        Node late = new Node("n3", members);
+        Node first = new Node("n1", members);
+        Node second = new Node("n2", members);
+        CompletableFuture.allOf(first.start(), second.start()).join();
+
+        late.start().join();
+
+        assertThat(late.clusterId()).isEqualTo(first.clusterId()).isEqualTo(second.clusterId());
+    }
+
+    @Test
+    void formsAClusterWithAMemberOfAnOlderVersion() throws Exception {
+        olderVersion = "n2";
+
+        List<Node> nodes = founded();
+
+        assertThat(nodes.get(0).clusterId()).isEqualTo(BootstrapIds.ofList(members.canonical()));
+        assertThat(nodes.get(2).clusterId()).isEqualTo(BootstrapIds.ofList(members.canonical()));
+    }
+
+    @Test
+    void refusesADataFolderOfAnEarlierClusterOfTheSameMembers() throws Exception {
+        List<Node> earlier = founded();
+        earlier.forEach(this::lose);
+        List<Node> others = founded();
+        others.get(1).handshake.confirmed();
+        lose(others.get(0));
+        others.get(2).close();
+        bringBack(earlier.get(0));
+
+        Node old = new Node("n1", members);
+
+        assertThatThrownBy(() -> old.firstStart.requireKnown(name -> true))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("'n2' at ")
+                .hasMessageContaining(" knows member 'n1' by a different data directory (")
+                .hasMessageContaining("Put back the data directory that 'n1' last used")
+                .hasMessageContaining("quorumgate member replace n1");
+    }
+
+    /** The one with the wrong folder may be the first to run after a power cut; the cluster has another id, so it does no harm. */
+    @Test
+    void startsNextToAMemberWithAnOlderDataFolder() throws Exception {
+        List<Node> earlier = founded();
+        earlier.forEach(this::lose);
+        List<Node> right = founded();
+        lose(right.get(0));
+        right.get(1).close();
+        right.get(2).close();
+        bringBack(earlier.get(0));
+        new Node("n1", members);
+
+        Node second = new Node("n2", members);
+
+        second.firstStart.requireKnown(name -> true);
+    }
+
+    /** Two clusters that the first versions began with the same list have the same id, and Ratis would mix them. */
+    @Test
+    void refusesAnyContradictionWhenTheIdIsTheSame() throws Exception {
+        String id = BootstrapIds.ofList(members.canonical());
+        try (DataDirectory old = DataDirectory.open(temp.resolve("n1"));
+                DataDirectory other = DataDirectory.open(temp.resolve("n2"))) {
+            old.mark(new DataDirectory.Identity("n1", id, "old", members.canonical(), true));
+            other.mark(new DataDirectory.Identity("n2", id, "folder-2", members.canonical(), true));
+            other.rememberMember("n1", "new");
+        }
+        new Node("n2", members);
+
+        Node old = new Node("n1", members);
+
+        assertThatThrownBy(() -> old.firstStart.requireKnown(name -> true))
+                .hasMessageContaining("knows member 'n1' by a different data directory (new) than this one (old)");
+    }
+
+    @Test
+    void restartsWithoutWaitingForAbsentMembers() throws Exception {
+        List<Node> nodes = founded();
+        nodes.get(0).close();
+        nodes.get(1).close();
+        nodes.get(2).close();
+
+        new Node("n1", members).firstStart.requireKnown(name -> true);
+    }
+
+    /** Who is left over from an earlier restore of the same file may be among those who are silent. */
+    @Test
+    void formsARestoredClusterOnlyWhenAllArePresent() throws Exception {
+        chooseAddresses("n1", "n2", "n3", "n4", "n5");
+        for (Member member : members.all()) {
+            try (DataDirectory restored = DataDirectory.open(temp.resolve(member.name()))) {
+                restored.mark(DataDirectory.Identity.restored(
+                        member.name(), "restored", "directory of " + member.name(), members.canonical()));
+            }
+        }
+        List<Node> nodes = new ArrayList<>();
+        for (String name : List.of("n1", "n2", "n3", "n4")) {
+            nodes.add(new Node(name, members));
+        }
+        List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
+        await().untilAsserted(() -> assertThat(nodes)
+                .allSatisfy(node -> assertThat(node.waiting)
+                        .anyMatch(text -> text.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:"))));
+        assertThat(started).noneMatch(CompletableFuture::isDone);
+
+        new Node("n5", members).start().join();
+
+        started.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void refusesAMemberThatLostItsData() throws Exception {
+        lose(founded().get(2));
+
+        Node wiped = new Node("n3", members);
+
+        assertThatThrownBy(() -> wiped.start().join())
+                .hasMessageContaining("member 'n3' is known to 'n")
+                .hasMessageContaining("' with a different data directory")
+                .hasMessageContaining("must not vote again under its old name");
+    }
+
+    /** They came later, under names and addresses of founders, and know none of those. */
+    @Test
+    void refusesAMemberThatLostItsDataAfterTheOthersWereReplaced() throws Exception {
+        for (String name : List.of("n1", "n2")) {
+            try (DataDirectory replaced = DataDirectory.open(temp.resolve(name))) {
+                replaced.mark(DataDirectory.Identity.joining(name, "later", NodeId.of(name + "~0123abcd"), "there")
+                        .in("the cluster's own")
+                        .founding());
+            }
+            new Node(name, members);
+        }
+
+        Node wiped = new Node("n3", members);
+
+        assertThatThrownBy(() -> wiped.start().join())
+                .hasMessageContaining("belongs to a cluster that was bootstrapped without this data directory")
+                .hasMessageContaining("quorumgate member replace n3");
+    }
+
+    @Test
+    void aMemberThatLostItsDataWaitsForSilentMembersThatMightKnowIt() throws Exception {
+        List<Node> founders = founded();
+        lose(founders.get(2));
+        founders.get(0).close();
+        founders.get(1).close();
+        Files.delete(temp.resolve("n2/members")); // it forgot
+        new Node("n2", members);
+
+        Node wiped = new Node("n3", members);
+        CompletableFuture<Void> started = wiped.start();
+
+        await().until(() -> wiped.waiting.stream()
+                .anyMatch(text -> text.startsWith("bootstrap is waiting for n1 to respond at 127.0.0.1:")));
+        assertThat(started).isNotDone();
+        new Node("n1", members);
+        assertThatThrownBy(started::join)
+                .hasMessageContaining("member 'n3' is known to 'n1' with a different data directory");
+    }
+
+    @Test
+    void recognizesAMemberThatLostItsDataByItsGreeting() throws Exception {
+        List<Node> founders = founded();
+        lose(founders.get(2));
+        Node wiped = new Node("n3", members);
+        Node first = founders.get(0);
+
+        List<String> trouble = new CopyOnWriteArrayList<>();
+        Thread greeting = new Thread(() -> {
+            try {
+                first.firstStart.greetTheRest(name -> true, trouble::add);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        greeting.start();
+        await().untilAsserted(() -> assertThat(trouble)
+                .anySatisfy(text -> assertThat(text).startsWith("member 'n3' has a different data directory")));
+        greeting.interrupt();
+        greeting.join();
+
+        assertThatThrownBy(() -> wiped.start().join()).hasMessageContaining("with a different data directory");
+    }
+
+    @Test
+    void detectsDifferentMemberLists() throws Exception {
+        new Node("n1", members);
+        InitialMembers shorter = new InitialMembers(members.all().subList(0, 2));
+
+        Node second = new Node("n2", shorter);
+
+        assertThatThrownBy(() -> second.start().join())
+                .hasMessageContaining("member lists differ: this node has '" + shorter.canonical() + "', 'n1' at")
+                .hasMessageContaining("has '" + members.canonical() + "'");
+    }
+
+    @Test
+    void detectsThatTheSameMembersFormARestoredCluster() throws Exception {
+        new Node("n1", members);
+        try (DataDirectory restored = DataDirectory.open(temp.resolve("n2"))) {
+            restored.mark(DataDirectory.Identity.restored("n2", "another", "folder-2", members.canonical()));
+        }
+
+        Node second = new Node("n2", members);
+
+        assertThatThrownBy(() -> second.start().join())
+                .hasMessageContaining("'n1' at ")
+                .hasMessageContaining("belongs to another cluster with the same members");
+    }
+
+    @Test
+    void detectsAnotherMemberAtAnAddress() throws Exception {
+        new Node("n1", members, members.named("n2").orElseThrow().adminPort());
+
+        Node third = new Node("n3", members);
+
+        assertThatThrownBy(() -> third.start().join())
+                .hasMessageContaining("member 'n2' is configured at 127.0.0.1:")
+                .hasMessageContaining("but 'n1' responds there; correct --cluster.initial-members");
+    }
+
+    @Test
+    void detectsAnotherNodeWithItsName() throws Exception {
+        new Node("n1", members, members.named("n2").orElseThrow().adminPort());
+        Files.move(temp.resolve("n1"), temp.resolve("other machine"));
+
+        Node namesake = new Node("n1", members);
+
+        assertThatThrownBy(() -> namesake.start().join())
+                .hasMessageContaining("is also named 'n1'; each member needs its own --cluster.node-id");
+    }
+
+    private List<Node> founded() throws IOException {
+        List<Node> nodes = new ArrayList<>();
+        for (Member member : members.all()) {
+            nodes.add(new Node(member.name(), members));
+        }
+        CompletableFuture.allOf(nodes.stream().map(Node::start).toArray(CompletableFuture<?>[]::new))
+                .join();
+        return nodes;
+    }
+
+    private void lose(Node node) {
+        try {
+            node.close();
+            Files.createDirectories(temp.resolve("lost"));
+            Files.move(node.folder.path(), lost(node));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void bringBack(Node node) throws IOException {
+        Files.move(lost(node), node.folder.path());
+    }
+
+    private Path lost(Node node) {
+        return temp.resolve("lost").resolve(node.handshake.identity().incarnation());
+    }
+
+    /** Answers greetings without what the first versions did not say. */
+    private static PeerServiceGrpc.PeerServiceImplBase asBefore(PeerEndpoint endpoint) {
+        return new PeerServiceGrpc.PeerServiceImplBase() {
+            @Override
+            public void greet(GreetRequest request, StreamObserver<GreetReply> observer) {
+                endpoint.greet(request, new StreamObserver<>() {
+                    @Override
+                    public void onNext(GreetReply reply) {
+                        observer.onNext(
+                                reply.toBuilder().clearClusterId().clearStage().build());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        observer.onError(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        observer.onCompleted();
+                    }
+                });
+            }
+        };
+    }
+
+    /** Greetings are all that is asked here. */
+    private static final class NotTakingPart implements PeerRequests {
+        @Override
+        public NodeId id() {
+            throw new AssertionError("not asked for");
+        }
+
+        @Override
+        public CompletableFuture<Long> mark() {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public Optional<Iterator<GroupDigest>> digests(long index) {
+            return Optional.empty();
+        }
+
+        @Override
+        public CompletableFuture<ProposeResult> propose(Proposal proposal, Duration handOnWithin) {
+            throw new AssertionError("not asked for");
+        }
+
+        @Override
+        public CompletableFuture<ReadIndexResult> readIndex() {
+            throw new AssertionError("not asked for");
+        }
+
+        @Override
+        public Optional<Long> currentTerm() {
+            return Optional.empty();
+        }
+
+        @Override
+        public CompletableFuture<JoinReply> join(JoinRequest request) {
+            throw new AssertionError("not asked for");
+        }
+
+        @Override
+        public void notifyRemoved(NodeId removed, long configurationIndex, String by) {
+            throw new AssertionError("not asked for");
+        }
+
+        @Override
+        public Optional<IsMemberReply> isMember(NodeId id) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package dev.quorumgate.cluster.raft.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.raft.NoPeers;
+import dev.quorumgate.cluster.raft.TestSettings;
+import dev.quorumgate.cluster.raft.base.NodeFaults;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/** Goal: nobody counts as removed for ever by a change that may not have been made. */
+class RemovalDetectorTest {
+    private final List<NodeFaults.Fault> faults = new CopyOnWriteArrayList<>();
+
+    @Test
+    void treatsAnUnconfirmedRemovalAsAFailureOfRaft() {
+        RemovalDetector watch = new RemovalDetector("c1", settings(), new NoPeers(), (fault, detail) -> faults.add(fault));
+
+        watch.report(NodeFaults.Fault.REMOVED, "by a configuration that is not committed");
+
+        await().until(() -> !faults.isEmpty());
+        assertThat(faults).containsExactly(NodeFaults.Fault.RAFT_STOPPED);
+    }
+
+    private static RaftSettings settings() {
+        return new TestSettings(TestSettings.member("n3"), Path.of("nowhere"))
+                .joins(RaftSettings.JoinState.MEMBER)
+                .build();
+    }
+}

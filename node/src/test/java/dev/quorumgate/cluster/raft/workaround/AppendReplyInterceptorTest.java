@@ -1,0 +1,214 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a follower never counts as a copy of what it has not written, and does not make its leader begin anew without need. */
+class AppendReplyInterceptorTest {
+    private final RecordingCall<Object, Object> answered = new RecordingCall<>();
+    private final List<AppendEntriesRequestProto> received = new ArrayList<>();
+    private final AtomicReference<ServerCall<Object, Object>> call = new AtomicReference<>();
+    private volatile long committed = 3;
+    private volatile long flushed = 5;
+    private ServerCall.Listener<Object> leader;
+
+    @BeforeEach
+    void connect() {
+        AppendReplyInterceptor.Log log = new AppendReplyInterceptor.Log() {
+            @Override
+            public long committed() {
+                return committed;
+            }
+
+            @Override
+            public long flushed() {
+                return flushed;
+            }
+        };
+        leader = new AppendReplyInterceptor(log).interceptCall(answered, new Metadata(), (corrected, headers) -> {
+            call.set(corrected);
+            return new ServerCall.Listener<>() {
+                @Override
+                public void onMessage(Object message) {
+                    received.add((AppendEntriesRequestProto) message);
+                }
+            };
+        });
+    }
+
+    @Test
+    void acknowledgesOnlyEntriesOnDisk() {
+        leader.onMessage(entries(4, 5));
+        answer(AppendResult.SUCCESS, 5, 6);
+
+        assertThat(matchIndices()).containsExactly(5L);
+    }
+
+    @Test
+    void waitsUntilEntriesAreOnDisk() {
+        leader.onMessage(entries(4, 6));
+        answer(AppendResult.SUCCESS, 6, 7);
+        call.get().close(Status.OK, new Metadata());
+        assertThat(answered.sent).isEmpty();
+        assertThat(answered.closed).isEmpty();
+
+        flushed = 6;
+
+        Awaitility.await().until(() -> !answered.closed.isEmpty());
+        assertThat(matchIndices()).containsExactly(6L);
+    }
+
+    @Test
+    void commitsNothingThatARequestAtTheStartOfTheLogHasNotCompared() {
+        committed = -1;
+
+        leader.onMessage(
+                AppendEntriesRequestProto.newBuilder().setLeaderCommit(4).build());
+        leader.onMessage(
+                entries(0, 1).toBuilder().clearPreviousLog().setLeaderCommit(4).build());
+        leader.onMessage(entries(2, 3).toBuilder().setLeaderCommit(4).build());
+
+        assertThat(received)
+                .extracting(AppendEntriesRequestProto::getLeaderCommit)
+                .containsExactly(-1L, 1L, 4L);
+    }
+
+    @Test
+    void skipsEntriesThatAreAlreadyCommitted() {
+        leader.onMessage(entries(2, 5));
+
+        assertThat(received).hasSize(1);
+        assertThat(received.get(0).getEntriesList())
+                .extracting(LogEntryProto::getIndex)
+                .containsExactly(4L, 5L);
+        assertThat(received.get(0).getPreviousLog()).isEqualTo(at(3));
+    }
+
+    @Test
+    void acknowledgesARequestThatHasOnlyCommittedEntries() {
+        leader.onMessage(entries(1, 2));
+        answer(AppendResult.INCONSISTENCY, -1, 4);
+
+        assertThat(received.get(0).getEntriesCount()).isEqualTo(2);
+        assertThat(results()).containsExactly(AppendResult.SUCCESS);
+        assertThat(matchIndices()).containsExactly(2L);
+    }
+
+    @Test
+    void asksForAMissingEntryOnce() {
+        leader.onMessage(entries(7, 7));
+        leader.onMessage(entries(8, 9));
+        answer(AppendResult.INCONSISTENCY, -1, 6);
+        answer(AppendResult.INCONSISTENCY, -1, 6);
+
+        assertThat(results()).containsExactly(AppendResult.INCONSISTENCY, AppendResult.SUCCESS);
+        assertThat(matchIndices()).containsExactly(-1L, -1L);
+    }
+
+    @Test
+    void asksAgainWhenTheReceivedEntriesBeginTooLate() {
+        for (int i = 0; i < 10; i++) {
+            leader.onMessage(entries(7, 7));
+            answer(AppendResult.INCONSISTENCY, -1, 6);
+        }
+
+        assertThat(results()).filteredOn(AppendResult.INCONSISTENCY::equals).hasSize(2);
+    }
+
+    @Test
+    void aHeartbeatMayArriveBeforeEarlierEntries() {
+        leader.onMessage(entries(6, 6));
+        call.get().sendMessage(heartbeatRefused());
+        assertThat(results()).containsExactly(AppendResult.SUCCESS);
+
+        SuspendAwareInstant arrived = SuspendAwareInstant.now();
+        Awaitility.await().until(() -> arrived.isPast(java.time.Duration.ofMillis(250)));
+        call.get().sendMessage(heartbeatRefused());
+
+        assertThat(results()).containsExactly(AppendResult.SUCCESS, AppendResult.INCONSISTENCY);
+    }
+
+    /** Or a leader whose connection broke would wait for an acknowledgement that never comes. */
+    @Test
+    void aHeartbeatAcknowledgesTheEntryBeforeIt() {
+        leader.onMessage(heartbeatBehind(5));
+        call.get().sendMessage(heartbeatAnswer());
+        leader.onMessage(heartbeatBehind(6)); // which is not on disk yet
+        call.get().sendMessage(heartbeatAnswer());
+
+        assertThat(matchIndices()).containsExactly(5L, -1L);
+    }
+
+    private static AppendEntriesRequestProto heartbeatBehind(long index) {
+        return AppendEntriesRequestProto.newBuilder().setPreviousLog(at(index)).build();
+    }
+
+    private static AppendEntriesReplyProto heartbeatAnswer() {
+        return AppendEntriesReplyProto.newBuilder()
+                .setIsHearbeat(true)
+                .setResult(AppendResult.SUCCESS)
+                .setMatchIndex(-1)
+                .build();
+    }
+
+    private List<AppendResult> results() {
+        return replies().stream().map(AppendEntriesReplyProto::getResult).toList();
+    }
+
+    private List<Long> matchIndices() {
+        return replies().stream().map(AppendEntriesReplyProto::getMatchIndex).toList();
+    }
+
+    private List<AppendEntriesReplyProto> replies() {
+        return answered.sent.stream().map(AppendEntriesReplyProto.class::cast).toList();
+    }
+
+    private void answer(AppendResult result, long matchIndex, long nextIndex) {
+        call.get()
+                .sendMessage(AppendEntriesReplyProto.newBuilder()
+                        .setResult(result)
+                        .setMatchIndex(matchIndex)
+                        .setNextIndex(nextIndex)
+                        .build());
+    }
+
+    private static AppendEntriesReplyProto heartbeatRefused() {
+        return AppendEntriesReplyProto.newBuilder()
+                .setIsHearbeat(true)
+                .setResult(AppendResult.INCONSISTENCY)
+                .setNextIndex(6)
+                .build();
+    }
+
+    private static AppendEntriesRequestProto entries(long first, long last) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setPreviousLog(at(first - 1))
+                .addAllEntries(LongStream.rangeClosed(first, last)
+                        .mapToObj(index -> LogEntryProto.newBuilder()
+                                .setTerm(1)
+                                .setIndex(index)
+                                .build())
+                        .toList())
+                .build();
+    }
+
+    private static TermIndexProto at(long index) {
+        return TermIndexProto.newBuilder().setTerm(1).setIndex(index).build();
+    }
+}

@@ -1,0 +1,177 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.RaftProgress;
+import dev.quorumgate.cluster.raft.HungLog;
+import dev.quorumgate.cluster.raft.LocalCluster;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: the workarounds take effect on the Raft port of a real node, which their unit tests cannot show. Method: only n1 runs, and
+ * the test sends it the requests of a leader.
+ */
+@Tag("slow")
+class RaftPortFilterTest {
+    @AutoClose
+    private LocalCluster cluster;
+
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private Member follower;
+
+    @BeforeEach
+    void startFollower(@TempDir Path directory) throws IOException {
+        cluster = new LocalCluster(directory, 3);
+        follower = cluster.founders().all().get(0);
+        cluster.start(follower);
+    }
+
+    @AfterEach
+    void disconnect() {
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
+
+    @Test
+    void rejectsTheAdminProtocol() {
+        GroupListRequestProto request = GroupListRequestProto.newBuilder()
+                .setRpcRequest(header("n1").setRequestorId(ClientId.randomId().toByteString()))
+                .build();
+
+        assertThatThrownBy(() ->
+                        AdminProtocolServiceGrpc.newBlockingStub(connect()).groupList(request))
+                .hasMessageStartingWith("PERMISSION_DENIED");
+    }
+
+    @Test
+    void rejectsEntriesForAnotherMember() {
+        assertThatThrownBy(() -> resultOf(send(entries(1, 1).setServerRequest(header("n3")))))
+                .hasMessageContaining("this is member n1, not n3");
+    }
+
+    @Test
+    void acknowledgesRepeatedEntriesOnlyWhenTheyAreOnDisk() throws Exception {
+        assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 2)), 1);
+    }
+
+    /** With composed appends, Ratis drops a request that begins at the same index as one that it is still writing. */
+    @Test
+    void storesAllOfARequestThatOverlapsAPendingOne() throws Exception {
+        assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 4)), 3);
+    }
+
+    @Test
+    void doesNotCountTheEntriesOfAFormerLeaderAsTheirReplacements() throws Exception {
+        assertAcknowledges(send(entries(1, 3)), 2);
+
+        assertAcknowledges(sendWhileTheLogHangs(entries(2, 2), entries(2, 2)), 1);
+    }
+
+    /** Checks that neither request is acknowledged meanwhile, and returns the reply to the second one. */
+    @SuppressWarnings("try") // the log hangs for the duration of the block
+    private CompletableFuture<AppendEntriesReplyProto> sendWhileTheLogHangs(
+            AppendEntriesRequestProto.Builder first, AppendEntriesRequestProto.Builder second) throws Exception {
+        try (HungLog hung = new HungLog(cluster, follower)) {
+            assertPending(send(first));
+            CompletableFuture<AppendEntriesReplyProto> reply = send(second);
+            assertPending(reply);
+            return reply;
+        }
+    }
+
+    private void assertPending(CompletableFuture<?> reply) {
+        await("the first request has arrived")
+                .until(() -> cluster.node(follower).leader().isPresent());
+        assertThatThrownBy(() -> reply.get(500, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+    }
+
+    private void assertAcknowledges(CompletableFuture<AppendEntriesReplyProto> reply, long index) throws Exception {
+        assertThat(resultOf(reply).getMatchIndex()).isEqualTo(index);
+        assertThat(cluster.node(follower).progress().orElseThrow().written())
+                .isEqualTo(new RaftProgress.Stage(index, false));
+    }
+
+    /** The first entries of a log, none of which is committed. */
+    private static AppendEntriesRequestProto.Builder entries(long term, int count) {
+        AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header("n1"))
+                .setLeaderTerm(term)
+                .setLeaderCommit(-1);
+        for (int index = 0; index < count; index++) {
+            request.addEntriesBuilder()
+                    .setTerm(term)
+                    .setIndex(index)
+                    .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(-1));
+        }
+        return request;
+    }
+
+    private static RaftRpcRequestProto.Builder header(String recipient) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(ByteString.copyFromUtf8("n2"))
+                .setReplyId(ByteString.copyFromUtf8(recipient))
+                .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                        .setId(RaftGroupId.valueOf(LocalCluster.ID).toByteString()));
+    }
+
+    /** Uses a new connection, as a leader does after a timeout. */
+    private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto.Builder request) {
+        CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
+        RaftServerProtocolServiceGrpc.newStub(connect())
+                .appendEntries(new StreamObserver<>() {
+                    @Override
+                    public void onNext(AppendEntriesReplyProto reply) {
+                        result.complete(reply);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        result.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                })
+                .onNext(request.build());
+        return result;
+    }
+
+    private ManagedChannel connect() {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(follower.host(), follower.raftPort()))
+                .usePlaintext()
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+}

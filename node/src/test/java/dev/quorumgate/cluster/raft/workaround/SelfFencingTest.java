@@ -1,0 +1,81 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import static dev.quorumgate.cluster.raft.LocalCluster.ELECTION_TIMEOUT;
+import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
+import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.LocalCluster;
+import dev.quorumgate.state.command.Outcome;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: a member that has stepped aside does not lead. This depends on a test hook that a new version of Ratis may stop calling. */
+@Tag("slow")
+class SelfFencingTest {
+    @AutoClose
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void startCluster(@TempDir Path directory) throws Exception {
+        cluster = LocalCluster.of(directory, 3);
+    }
+
+    @Test
+    void aLeaderThatStepsAsideIsReplacedAndFollows() throws Exception {
+        Member former = cluster.leader();
+        Member follower = cluster.follower();
+
+        cluster.stepAside(former);
+
+        assertThat(resultOf(cluster.pushTo(follower))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(cluster.leader()).isNotEqualTo(former);
+        cluster.awaitAllPushes(former);
+        assertThatThrownBy(() -> cluster.readOf(former)).hasMessageContaining("has taken itself out of service");
+
+        cluster.comeBack(former);
+        assertThat(cluster.readOf(former)).isEqualTo(cluster.pushes());
+    }
+
+    @Test
+    void aFollowerThatIsAsideNeverStandsForElection() throws Exception {
+        Member lagging = cluster.follower();
+        cluster.stop(lagging);
+        cluster.push();
+        Member leader = cluster.leader();
+        Member aside =
+                cluster.members().without(leader).without(lagging).voters().get(0);
+        long term = cluster.statusOf(aside).term();
+
+        // Of the two survivors, only the one that is aside has the log to win an election.
+        cluster.stepAside(aside);
+        cluster.stop(leader);
+        cluster.start(lagging);
+
+        await().during(ELECTION_TIMEOUT.multipliedBy(3))
+                .atMost(TIMEOUT)
+                .until(() -> cluster.statusOf(aside).term() == term);
+        cluster.comeBack(aside);
+        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+    }
+
+    @Test
+    void aFollowerThatIsAsideCompletesTheQuorum() throws Exception {
+        List<Member> followers = cluster.followers();
+        long term = cluster.statusOf(cluster.leader()).term();
+
+        cluster.stepAside(followers.get(0));
+        cluster.stop(followers.get(1));
+
+        cluster.push();
+        assertThat(cluster.statusOf(cluster.leader()).term()).isEqualTo(term);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.quorumgate.cluster.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.recovery.RunningVoters.Kind;
+import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.folder.NodeId;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a new cluster is made when the old one cannot be at work any more, and only then. The folder of n3 is here. */
+class RunningVotersTest {
+    private static final List<Member> VOTERS = List.of(voter("n1"), voter("n2"), voter("n3"), voter("n4"), voter("n5"));
+
+    @Test
+    void proceedsWhenAllMembersAreSilent() {
+        assertThat(objection("", Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+                .isEmpty();
+    }
+
+    @Test
+    void refusesWhileAMajorityAnswersOrFollowsALeader() {
+        assertThat(objection("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.ANSWERS, Kind.SILENT))
+                .startsWith("the cluster is running: n1 answers; n2 answers; n4 answers. ");
+        assertThat(objection("n2", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+                .startsWith("the cluster is running: n1 answers; a majority follows n2. ");
+    }
+
+    @Test
+    void refusesWhileAMajorityMayBeAlive() {
+        assertThat(objection("", Kind.ANSWERS, Kind.LISTENS, Kind.SILENT, Kind.LISTENS, Kind.SILENT))
+                .startsWith(
+                        "the cluster may be running: n1 answers; n2 is listening, but cannot be queried: why; n4 is listening")
+                .contains("--tls-ca-file");
+    }
+
+    @Test
+    void countsTheAvailableFolders() {
+        assertThat(objection("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+                .startsWith("the nodes that own these directories can restore quorum: n1 answers; n2 answers");
+        assertThat(objection("", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+                .isEmpty();
+    }
+
+    private static String objection(String leader, Kind... kinds) {
+        List<RunningVoters.Answer> answers = new ArrayList<>();
+        for (int i = 0; i < kinds.length; i++) {
+            answers.add(new RunningVoters.Answer(VOTERS.get(i), kinds[i], kinds[i] == Kind.ANSWERS ? "" : "why"));
+        }
+        return new RunningVoters(answers, leader).objection(plan()).orElse("");
+    }
+
+    private static RecoveryPlan plan() {
+        ClusterConfiguration members = new ClusterConfiguration(7, VOTERS, List.of());
+        FolderSummary survey = new FolderSummary(
+                Path.of("data"),
+                DataDirectory.Identity.fresh("n3", "cluster", "i", "").founding(),
+                OptionalLong.of(1),
+                OptionalLong.empty(),
+                new LogPosition(1, 9),
+                members,
+                new FolderSummary.Contents(0, 0, 0),
+                List.of(),
+                ApplyFaults.NONE);
+        return new RecoveryPlan(
+                List.of(survey),
+                survey,
+                members,
+                List.of(VOTERS.get(2)),
+                VOTERS.stream().filter(each -> !each.name().equals("n3")).toList());
+    }
+
+    private static Member voter(String name) {
+        return new Member(NodeId.of(name), "127.0.0.1:1", "127.0.0.1:2");
+    }
+}

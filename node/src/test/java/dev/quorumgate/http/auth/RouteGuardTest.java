@@ -1,0 +1,230 @@
+package dev.quorumgate.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import ch.qos.logback.classic.Level;
+import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.RawConnection;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestServer;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: unauthorized clients get the same answers as from a Pushgateway, for every path. Method: real requests, real bcrypt.
+ */
+class RouteGuardTest {
+    /** Of "secret", at the lowest cost. */
+    private static final String HASH = "$2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge";
+
+    private static final String USERS = "basic_auth_users:\n  alice: " + HASH + "\n";
+    private static final String GROUP = "/metrics/job/a";
+    private static final String ALICE = basic("alice:secret");
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest(name = "{0} {1}, {2}")
+    @MethodSource("strangers")
+    void refusesWhoeverHasNotTheRightPassword(String method, String target, String header) throws IOException {
+        try (TestServer server = start(USERS + "http_server_config: {headers: {X-Frame-Options: deny}}\n")) {
+            Reply reply = server.ask(method, target, "", header);
+
+            assertThat(reply.status()).as(reply.toString()).isEqualTo(401);
+            assertThat(reply.header("WWW-Authenticate")).isEqualTo("Basic");
+            assertThat(reply.header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
+            assertThat(reply.header("X-Content-Type-Options")).isEqualTo("nosniff");
+            assertThat(reply.header("X-Frame-Options")).isEqualTo("deny");
+            assertThat(reply.text()).isEqualTo("Unauthorized\n");
+            assertThat(server.log.commands()).isEmpty();
+        }
+    }
+
+    static Stream<Arguments> strangers() {
+        return Stream.of(
+                arguments("PUT", GROUP, "X: no credentials"),
+                arguments("PUT", GROUP, basic("alice:wrong")),
+                arguments("PUT", GROUP, basic("bob:secret")),
+                arguments("PUT", GROUP, basic("alice:")),
+                arguments("PUT", GROUP, basic("alice")),
+                arguments("PUT", GROUP, "Authorization: Bearer secret"),
+                arguments("PUT", GROUP, "Authorization: Basic ***"),
+                arguments("GET", "/metrics", "X: y"),
+                arguments("GET", "/-/healthy", "X: y"),
+                arguments("GET", "/nowhere", "X: y"),
+                arguments("OPTIONS", "*", "X: y"));
+    }
+
+    @Test
+    void countsWrongPasswordsAndWarnsOnce() throws IOException {
+        try (TestServer server = start(USERS);
+                Logs logs = Logs.open()) {
+            for (String guess : List.of("alice:a", "alice:b", "bob:c")) {
+                server.get("/", basic(guess));
+            }
+
+            assertThat(server.get("/metrics", ALICE).text()).contains("quorumgate_auth_failures_total 3\n");
+            assertThat(logs.events())
+                    .singleElement()
+                    .satisfies(event ->
+                            assertThat(event.getKeyValuePairs().toString()).contains("alice", "127.0.0.1"));
+        }
+    }
+
+    @Test
+    void refusesAPushFromAnotherSiteWithThePasswordOfAUser() throws IOException {
+        try (TestServer server = start(USERS)) {
+            assertThat(server.post(GROUP, "m 1\n", ALICE, "Sec-Fetch-Site: cross-site")
+                            .status())
+                    .isEqualTo(403);
+            assertThat(server.post(GROUP, "m 1\n", ALICE, "Origin: http://other.example")
+                            .status())
+                    .isEqualTo(403);
+            assertThat(server.log.commands()).isEmpty();
+        }
+    }
+
+    @Test
+    void escapesTheLabelsOfOtherGroupsInErrors() throws IOException {
+        try (TestServer server = start(USERS)) {
+            server.put("/metrics/job/%1B%C2%9B", "# TYPE m gauge\nm 1\n", ALICE);
+
+            assertThat(server.put(GROUP, "# TYPE m counter\nm 1\n", ALICE).text())
+                    .contains("job=\"\\u001b\\u009b\"");
+        }
+    }
+
+    @Test
+    void acceptsTheRightPassword() throws IOException {
+        try (TestServer server = start(USERS)) {
+            for (int i = 0; i < 2; i++) {
+                assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(200);
+            }
+            assertThat(server.get("/-/healthy", ALICE.replace("Basic", "bAsIc")).text())
+                    .isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void readsTheBodyOfAnUnauthorizedRequestSoThatClientsSeeTheResponse() throws IOException {
+        try (TestServer server = start(USERS);
+                RawConnection connection = server.connect()) {
+            connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 8000000") + "m");
+            assertThat(connection.receive().status()).isEqualTo(401);
+            connection.send("x".repeat(8_000_000 - 1));
+            connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 4", ALICE) + "m 1\n");
+
+            assertThat(connection.receive().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void refusesABodyBefore100Continue() throws IOException {
+        try (TestServer server = start(USERS);
+                RawConnection connection = server.connect()) {
+            connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 4", "Expect: 100-continue"));
+
+            assertThat(connection.receive().status()).isEqualTo(401);
+        }
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @MethodSource("healthPaths")
+    void opensHealthAloneWhereThatIsWanted(String method, String target, int status) throws IOException {
+        Path file = Files.writeString(folder.resolve("web.yml"), USERS);
+        try (TestServer server = TestServer.with()
+                .webConfig(file)
+                .publicHealth()
+                .routePrefix("/p")
+                .start()) {
+            assertThat(server.ask(method, target, "").status()).isEqualTo(status);
+        }
+    }
+
+    static Stream<Arguments> healthPaths() {
+        return Stream.of(
+                arguments("GET", "/p/-/healthy", 200),
+                arguments("HEAD", "/p/-/healthy", 200),
+                arguments("GET", "/p/-/ready", 200),
+                arguments("GET", "/p/-/leader", 200),
+                arguments("POST", "/p/-/healthy", 401),
+                arguments("GET", "/-/healthy", 401),
+                arguments("GET", "/p/-/healthy/../metrics", 401),
+                arguments("GET", "/p/-/quit", 401),
+                arguments("GET", "/p/metrics", 401),
+                arguments("GET", "/p/api/v1/status", 401));
+    }
+
+    @Test
+    void limitsTheRateOfRequests() throws IOException {
+        try (TestServer server = start(USERS
+                + "rate_limit: {interval: 1h, burst: 2}\n"
+                + "http_server_config: {headers: {X-Frame-Options: deny}}\n")) {
+            assertThat(server.get("/-/healthy").status()).isEqualTo(401);
+            assertThat(server.get("/-/healthy", ALICE).status()).isEqualTo(200);
+
+            Reply reply = server.put(GROUP, "m 1\n", ALICE);
+
+            assertThat(reply.status()).isEqualTo(429);
+            assertThat(reply.text()).isEqualTo("Too Many Requests\n");
+            assertThat(reply.hasHeader("X-Frame-Options")).isFalse();
+        }
+    }
+
+    @Test
+    void reloadsTheFileAndKeepsTheLastValidOne() throws IOException {
+        Path file = Files.writeString(folder.resolve("web.yml"), USERS);
+        try (TestServer server = TestServer.with().webConfig(file).start();
+                Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
+            assertThat(server.get("/-/healthy", ALICE).status()).isEqualTo(200);
+
+            Files.writeString(file, USERS.replace("alice", "carol"));
+            await().until(() -> server.get("/-/healthy", ALICE).status() == 401);
+            assertThat(server.get("/-/healthy", basic("carol:secret")).status()).isEqualTo(200);
+
+            Files.writeString(file, USERS + "unknown: 1\n");
+            await().until(() -> logs.events().toString().contains("keeps the last valid one"));
+            assertThat(server.put(GROUP, "m 1\n", basic("carol:secret")).status())
+                    .isEqualTo(200);
+            assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(401);
+
+            Files.writeString(file, USERS);
+            await().until(() -> server.get("/-/healthy", ALICE).status() == 200);
+
+            Files.writeString(file, "");
+            await().until(() -> logs.events().toString().contains("no users any more"));
+            assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(200);
+            assertThat(server.put(GROUP, "m 1\n").status()).isEqualTo(401);
+            await().untilAsserted(() -> assertThat(logs.events())
+                    .filteredOn(event -> !event.getLoggerName().endsWith("FailedLogins"))
+                    .hasSize(2)
+                    .allSatisfy(event -> assertThat(event.getLevel()).isEqualTo(Level.ERROR))
+                    .extracting(Object::toString)
+                    .noneMatch(text -> text.contains(HASH) || text.contains("secret")));
+        }
+    }
+
+    private static String basic(String credentials) {
+        return "Authorization: Basic "
+                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private TestServer start(String config) throws IOException {
+        return TestServer.with()
+                .webConfig(Files.writeString(folder.resolve("web.yml"), config))
+                .start();
+    }
+}

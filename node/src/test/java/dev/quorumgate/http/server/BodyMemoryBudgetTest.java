@@ -1,0 +1,142 @@
+package dev.quorumgate.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.http.RawConnection;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: bodies wait for memory instead of being refused. Method: clients hold back the ends of more bodies than fit. */
+@Tag("slow")
+class BodyMemoryBudgetTest {
+    private static final String GROUP = "/metrics/job/a";
+    private static final String PART = "#".repeat(39_999) + "\n";
+    private static final String CHUNK = Integer.toHexString(PART.length()) + "\r\n" + PART + "\r\n";
+    private static final String CHUNKED = RawConnection.head("PUT", GROUP, "Transfer-Encoding: chunked");
+    private static final String TWO_PARTS = RawConnection.head("PUT", GROUP, "Content-Length: " + 2 * PART.length());
+    private static final int MEMORY = 400_000;
+
+    private final List<RawConnection> clients = new ArrayList<>();
+
+    @AfterEach
+    void close() throws IOException {
+        for (RawConnection client : clients) {
+            client.close();
+        }
+    }
+
+    @ParameterizedTest(name = "chunked: {0}")
+    @ValueSource(booleans = {false, true})
+    void halfReadBodiesAllEndAndAShortOnePassesThem(boolean isChunked) throws IOException {
+        try (TestServer server = patient().start()) {
+            BodyMemoryBudget memory = server.bodies.memory();
+            for (int i = 0; i < 40; i++) {
+                send(server, isChunked ? CHUNKED + CHUNK : TWO_PARTS + PART);
+            }
+            await().until(() -> memory.paused() + memory.awaited() == 40);
+            assertThat(memory.usedBytes()).isLessThan(MEMORY + 2L * PART.length());
+            assertThat(server.put(GROUP, "m 1\n").status()).isEqualTo(200);
+
+            for (RawConnection client : clients) {
+                client.send(isChunked ? CHUNK + "0\r\n\r\n" : PART);
+            }
+
+            for (RawConnection client : clients) {
+                assertThat(client.receive().status()).isEqualTo(200);
+            }
+            assertThat(memory.usedBytes()).isZero();
+        }
+    }
+
+    @ParameterizedTest(name = "{0} MiB are reserved")
+    @ValueSource(longs = {0, 12})
+    void chunkedBodiesLeaveRoomForASmallOne(long reserved) {
+        BodyMemoryBudget memory = new BodyMemoryBudget(16 << 20, RequestBodies.Pace.DEFAULT);
+        List<BodyMemoryBudget.Reservation> reservations =
+                Stream.generate(memory::newReservation).limit(1000).toList();
+        assertThat(memory.newReservation().growTo(reserved << 20, reserved << 20))
+                .isDone();
+        assertThat(reservations.stream().map(reservation -> reservation.growTo(0, BodyMemoryBudget.UNKNOWN)))
+                .anyMatch(room -> !room.isDone());
+
+        assertThat(memory.newReservation().growTo(100_000, 100_000)).isDone();
+
+        reservations.forEach(BodyMemoryBudget.Reservation::close);
+    }
+
+    @Test
+    void aNewBodyDoesNotWaitForEachStalledOne() throws IOException {
+        try (TestServer server = TestServer.with().arrivingMemory(MEMORY).start()) {
+            for (int i = 0; i < 100; i++) {
+                send(server, TWO_PARTS + PART);
+            }
+            await().until(() -> server.bodies.memory().paused() > 80);
+
+            assertThat(server.put(GROUP, PART + PART).status()).isEqualTo(200);
+
+            assertThat(server.bodies.memory().paused()).isGreaterThan(50);
+            close();
+            await().until(() -> server.bodies.memory().usedBytes() == 0);
+        }
+    }
+
+    @Test
+    void aPauseDoesNotCountAgainstTheClient() throws IOException {
+        try (TestServer server = patient()
+                .pace(Duration.ofSeconds(2), 1 << 30)
+                .idleTimeout(Duration.ofSeconds(2))
+                .start()) {
+            BodyMemoryBudget.Reservation other = occupy(server, MEMORY / 16 * 13);
+            RawConnection client = send(server, CHUNKED + CHUNK + "0\r\n\r\n");
+            await().during(Duration.ofSeconds(3))
+                    .until(() -> server.bodies.memory().paused() == 1 && server.queue.waiting() == 0);
+
+            other.close();
+
+            assertThat(client.receive().status()).isEqualTo(200);
+        }
+    }
+
+    /** The client may have sent newer values to another node. */
+    @Test
+    void aBodyIsDroppedIfItsClientHasGoneDuringALongPause() throws IOException {
+        try (TestServer server = patient().start()) {
+            BodyMemoryBudget.Reservation other = occupy(server, MEMORY);
+            RawConnection client = send(server, TWO_PARTS + PART + PART);
+            client.endSending();
+            await().during(Duration.ofMillis(1100))
+                    .until(() -> server.bodies.memory().paused() == 1);
+
+            other.close();
+
+            assertThat(client.receive().status()).isEqualTo(503);
+            assertThat(server.log.latest().byKey().size()).isZero();
+        }
+    }
+
+    private static TestServer.Setup patient() {
+        return TestServer.with().arrivingMemory(MEMORY).slowAfter(Duration.ofDays(1));
+    }
+
+    private static BodyMemoryBudget.Reservation occupy(TestServer server, long bytes) {
+        BodyMemoryBudget.Reservation reservation = server.bodies.memory().newReservation();
+        reservation.growTo(bytes, bytes).join();
+        return reservation;
+    }
+
+    private RawConnection send(TestServer server, String text) throws IOException {
+        RawConnection client = server.connect();
+        clients.add(client);
+        return client.send(text);
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorumgate.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.Seeds;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.request.RequestException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Goal: no order of events loses a request or leaks capacity. Method: one thread runs the steps of many requests in a seeded random order. */
+class QueueTicketTest {
+    private static final int REQUESTS = 30;
+    private static final int[] BODY_BYTES = {
+        0, 100, RequestBodies.BRIEF_MAX, RequestBodies.BRIEF_MAX + 1, 60_000, 1 << 20
+    };
+
+    @Test
+    void eachRequestEndsOnceAndNothingStaysCounted() {
+        for (int seed = 0; seed < Seeds.count(200, 5000); seed++) {
+            new Simulation(seed).run();
+        }
+    }
+
+    private static final class Simulation {
+        private final int seed;
+        private final Random random;
+        private final PushQueue queue;
+        private final BodyMemoryBudget memory = new BodyMemoryBudget(1L << 30, RequestBodies.Pace.DEFAULT);
+        private final List<Runnable> steps = new ArrayList<>();
+        private final List<QueueTicket> ended = new ArrayList<>();
+
+        Simulation(int seed) {
+            this.seed = seed;
+            this.random = new Random(seed);
+            this.queue = new PushQueue(1 + random.nextInt(100_000), 1 + random.nextInt(REQUESTS));
+        }
+
+        void run() {
+            List<QueueTicket> tickets = Stream.generate(() -> queue.newTicket(memory.newReservation(), steps::add))
+                    .limit(REQUESTS)
+                    .toList();
+            tickets.forEach(ticket -> later(ticket, () -> arrive(ticket)));
+
+            while (!steps.isEmpty()) {
+                steps.remove(random.nextInt(steps.size())).run();
+                assertCountersMatch(tickets);
+            }
+
+            assertThat(ended).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(tickets);
+            assertThat(queue.isIdle()).as("seed %d", seed).isTrue();
+            assertThat(memory.usedBytes()).as("seed %d", seed).isZero();
+        }
+
+        private void assertCountersMatch(List<QueueTicket> tickets) {
+            long waiting = tickets.stream()
+                    .filter(ticket -> ticket.state().isWaiting())
+                    .count();
+            long usedBytes = tickets.stream()
+                    .filter(ticket -> ticket.state() == QueueTicket.State.RUNNING)
+                    .mapToLong(QueueTicket::bytes)
+                    .sum();
+            assertThat(queue.waiting()).as("seed %d", seed).isEqualTo(waiting);
+            assertThat(queue.usedBytes()).as("seed %d", seed).isEqualTo(usedBytes);
+        }
+
+        private void arrive(QueueTicket ticket) {
+            CompletableFuture<Boolean> isAdmitted = new CompletableFuture<>();
+            ticket.enqueue(isAdmitted, () -> makeRoom(ticket), () -> handle(ticket));
+            later(ticket, () -> isAdmitted.complete(!oneIn(8)));
+        }
+
+        private CompletableFuture<Boolean> makeRoom(QueueTicket ticket) {
+            CompletableFuture<Integer> announced = new CompletableFuture<>();
+            if (oneIn(2)) {
+                ticket.offerUntil(announced);
+            }
+            later(ticket, () -> announced.complete(anyBodyBytes()));
+            return announced.thenCompose(length -> {
+                ticket.announce(length, oneIn(4));
+                ticket.buffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
+                return ticket.body().growTo(length, length).thenApply(granted -> !oneIn(8));
+            });
+        }
+
+        private void handle(QueueTicket ticket) {
+            try {
+                ticket.requireTurn();
+            } catch (RequestException full) {
+                end(ticket);
+                return;
+            }
+            if (oneIn(2)) {
+                ticket.yieldTurn();
+            }
+            later(ticket, () -> Futures.whenDone(ticket.resume(anyBodyBytes()), (turn, failure) -> end(ticket)));
+        }
+
+        private void end(QueueTicket ticket) {
+            ended.add(ticket);
+            steps.add(ticket::close);
+        }
+
+        /** A client may disconnect at any time, so some steps race with a close. */
+        private void later(QueueTicket ticket, Runnable step) {
+            steps.add(step);
+            if (oneIn(10)) {
+                steps.add(ticket::close);
+            }
+        }
+
+        private int anyBodyBytes() {
+            return BODY_BYTES[random.nextInt(BODY_BYTES.length)];
+        }
+
+        private boolean oneIn(int cases) {
+            return random.nextInt(cases) == 0;
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.quorumgate.storage.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ServeCommandLineTest {
+    private static final ServeCommandLine LAST =
+            new ServeCommandLine(List.of("--web.listen-address=:9091", "--cluster.join=h2:9192", "--storage.path=/a"));
+
+    @Test
+    void changesSomeFlagsAndKeepsTheOthers() {
+        assertThat(LAST.without(Set.of("cluster.join"))
+                        .with("storage.path", "/b")
+                        .with("cluster.node-id", "n1"))
+                .hasToString("quorumgate serve --web.listen-address=:9091 --storage.path=/b --cluster.node-id=n1");
+    }
+
+    @Test
+    void quotesShellCharacters() {
+        assertThat(new ServeCommandLine(List.of("--storage.path=/my data/$HOME's")))
+                .hasToString("quorumgate serve '--storage.path=/my data/$HOME'\\''s'");
+    }
+}
