@@ -14,13 +14,13 @@ final class PageLoad {
     }
 
     /** One of them, as a browser has it that was not there before. */
-    RawHttp.Answer open() throws IOException {
+    RawHttp.Response open() throws IOException {
         try (RawHttp http = subject.connect(turn++)) {
-            RawHttp.Answer answer = http.send(PAGE);
-            if (answer.status() != 200 || answer.bodyBytes() == 0) {
-                throw new IOException("the page was answered with " + answer);
+            RawHttp.Response response = http.send(PAGE);
+            if (response.status() != 200 || response.bodyBytes() == 0) {
+                throw new IOException("the page was answered with " + response);
             }
-            return answer;
+            return response;
         }
     }
 }

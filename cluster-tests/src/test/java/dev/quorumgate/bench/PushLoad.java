@@ -123,7 +123,7 @@ final class PushLoad {
                 (subject.cpuSeconds() - cpuBefore) * 1e6 / latencies.getTotalCount());
     }
 
-    private RawHttp.Answer sendOnce(int client, byte[] request) throws IOException {
+    private RawHttp.Response sendOnce(int client, byte[] request) throws IOException {
         try (RawHttp http = subject.connect(client)) {
             return http.send(request);
         }
@@ -148,9 +148,9 @@ final class PushLoad {
         return subject.push(group, bytes);
     }
 
-    private static void requireSuccess(RawHttp.Answer answer) {
-        if (answer.status() != 200 && answer.status() != 202) {
-            throw new IllegalStateException("a push was answered with " + answer.status());
+    private static void requireSuccess(RawHttp.Response response) {
+        if (response.status() != 200 && response.status() != 202) {
+            throw new IllegalStateException("a push was answered with " + response.status());
         }
     }
 

@@ -43,9 +43,9 @@ final class RawHttp implements Closeable {
      * @param bodyBytes length of the body, which is read and thrown away
      * @param firstByteSeconds from before the request was sent until its first line was there
      */
-    record Answer(int status, long bodyBytes, double firstByteSeconds) {}
+    record Response(int status, long bodyBytes, double firstByteSeconds) {}
 
-    Answer send(byte[] request) throws IOException {
+    Response send(byte[] request) throws IOException {
         long begun = System.nanoTime();
         socket.getOutputStream().write(request);
         int status = Integer.parseInt(readLine().split(" ", 3)[1]);
@@ -61,7 +61,7 @@ final class RawHttp implements Closeable {
         }
         if (!chunked) {
             skip(length);
-            return new Answer(status, length, firstByteSeconds);
+            return new Response(status, length, firstByteSeconds);
         }
         long total = 0;
         while (true) {
@@ -70,7 +70,7 @@ final class RawHttp implements Closeable {
             readLine();
             total += chunk;
             if (chunk == 0) {
-                return new Answer(status, total, firstByteSeconds);
+                return new Response(status, total, firstByteSeconds);
             }
         }
     }

@@ -61,12 +61,12 @@ final class ScrapeLoad {
     private double once(byte[] request) throws IOException {
         try (RawHttp http = subject.connect(turn++)) {
             long begun = System.nanoTime();
-            RawHttp.Answer answer = http.send(request);
+            RawHttp.Response response = http.send(request);
             double seconds = (System.nanoTime() - begun) / 1e9;
-            if (answer.status() != 200 || answer.bodyBytes() == 0) {
-                throw new IOException("a scrape was answered with " + answer);
+            if (response.status() != 200 || response.bodyBytes() == 0) {
+                throw new IOException("a scrape was answered with " + response);
             }
-            bytes = answer.bodyBytes();
+            bytes = response.bodyBytes();
             return seconds;
         }
     }

@@ -89,8 +89,8 @@ final class Bodies {
                 : Stream.empty();
     }
 
-    private static JsonArray without(BiPredicate<String, JsonObject> family, JsonElement answer) {
-        JsonArray groups = answer.getAsJsonObject().getAsJsonArray("data");
+    private static JsonArray without(BiPredicate<String, JsonObject> family, JsonElement response) {
+        JsonArray groups = response.getAsJsonObject().getAsJsonArray("data");
         for (JsonElement group : groups) {
             group.getAsJsonObject()
                     .asMap()

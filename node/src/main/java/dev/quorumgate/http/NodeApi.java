@@ -39,7 +39,7 @@ import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.InProcessServer;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.NormalizedRequest;
-import dev.quorumgate.http.server.OtlpAnswer;
+import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.PushQueueHandler;
 import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
@@ -195,7 +195,7 @@ public final class NodeApi {
 
     private void otlp(RoutesConfig routes) {
         OtlpRoutes otlp = new OtlpRoutes(new OtlpReceiver(node.pushes()), limits.bodies());
-        for (String base : OtlpAnswer.BASES) {
+        for (String base : OtlpResponse.BASES) {
             routes.post(base + "metrics", otlp::metrics, HandlerLabel.as("otlp"), SAME_SITE, CORS);
             routes.post(base + "traces", OtlpRoutes.refusing("traces"), HandlerLabel.as("otlp/traces"));
             routes.post(base + "logs", OtlpRoutes.refusing("logs"), HandlerLabel.as("otlp/logs"));

@@ -8,7 +8,7 @@ import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.sampl
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.times;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -176,7 +176,7 @@ class ExchangeTest {
     /** Prometheus does not ask whether a node is ready, so the very first scrape must be complete. */
     private static boolean answers(Gateway gateway) throws InterruptedException {
         try {
-            Answer scrape = gateway.scrapePushed();
+            Response scrape = gateway.scrapePushed();
             if (scrape.status() == 200) {
                 assertThat(scrape.text().lines().filter(line -> line.startsWith("push_time")))
                         .hasSize(6);

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -163,7 +163,7 @@ class FormatsTest {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         pushAll(gateway, TRICKY, GAUGE_HISTOGRAM);
 
-        Answer scrape = gateway.get("/metrics?collect%5B%5D=" + half, "application/openmetrics-text");
+        Response scrape = gateway.get("/metrics?collect%5B%5D=" + half, "application/openmetrics-text");
 
         assertThat(scrape.header("Content-Type")).startsWith("application/openmetrics-text");
         Shell.Result read = ClientTools.readOpenMetrics(scrape.text());
@@ -180,8 +180,8 @@ class FormatsTest {
     private static void pushAll(Gateway gateway, String... bodies) throws Exception {
         int job = 0;
         for (String body : bodies) {
-            Answer answer = gateway.push("/job/job" + job++, body);
-            assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+            Response response = gateway.push("/job/job" + job++, body);
+            assertThat(response.status()).as(response.toString()).isEqualTo(200);
         }
     }
 

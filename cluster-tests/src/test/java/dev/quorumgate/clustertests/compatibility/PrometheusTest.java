@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.compatibility;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -183,7 +183,7 @@ class PrometheusTest {
         assertThat(gateway.push("/job/types", ALL_TYPES).status()).isEqualTo(200);
         assertThat(gateway.push("/job/failed", "m 1 1234\n").status()).isEqualTo(400);
 
-        Answer scrape = gateway.get("/metrics?collect%5B%5D=" + half);
+        Response scrape = gateway.get("/metrics?collect%5B%5D=" + half);
 
         assertThat(scrape.text()).contains("# TYPE " + family + " ");
         Shell.Result check = Shell.run(List.of(promtool, "check", "metrics"), Map.of(), scrape.text());
@@ -272,9 +272,9 @@ class PrometheusTest {
                     ClusterNode node = nodes.get((int) (value % nodes.size()));
                     String body = "# HELP " + COUNTER + " Work done.\n# TYPE " + COUNTER + " counter\n" + COUNTER + " "
                             + value + "\n";
-                    Answer answer = node.gateway().push("/job/batch", body);
+                    Response response = node.gateway().push("/job/batch", body);
                     // Nothing more is acknowledged after a failure, and the waiting of the test ends in one.
-                    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+                    assertThat(response.status()).as(response.toString()).isEqualTo(200);
                     synchronized (this) {
                         acknowledged.put(System.currentTimeMillis(), value);
                     }

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.BucketSpan;
@@ -94,12 +94,12 @@ final class PushgatewayContent {
                 .toList();
     }
 
-    static void requireOk(Answer answer) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    static void requireOk(Response response) {
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
 
     /** All lines of pushed families, in some order. */
-    static List<String> pushed(Answer scrape) {
+    static List<String> pushed(Response scrape) {
         requireOk(scrape);
         return scrape.text()
                 .lines()

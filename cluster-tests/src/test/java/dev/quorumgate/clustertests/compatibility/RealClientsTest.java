@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -296,7 +296,7 @@ class RealClientsTest {
     }
 
     private static String[] pushedLines() throws Exception {
-        Answer scrape = scraped.scrapePushed();
+        Response scrape = scraped.scrapePushed();
         assertThat(scrape.status()).isEqualTo(200);
         return scrape.text().split("\n", -1);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -189,11 +189,11 @@ class SameApiAsPushgatewayTest {
         Gateway quorumgate = run.cluster().nodes(1).start().leader().gateway();
         for (String method : List.of("GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS")) {
             for (String path : List.of("/metrics", "/status", "/none", "/", "/admin/wipe", "/metrics/x")) {
-                Answer wanted = pushgateway.send(method, "/api/v1" + path, "");
+                Response wanted = pushgateway.send(method, "/api/v1" + path, "");
 
-                Answer answer = quorumgate.send(method, "/api/v1" + path, "");
+                Response response = quorumgate.send(method, "/api/v1" + path, "");
 
-                assertThat(essence(answer)).as("%s %s", method, path).isEqualTo(essence(wanted));
+                assertThat(essence(response)).as("%s %s", method, path).isEqualTo(essence(wanted));
             }
         }
     }
@@ -205,7 +205,7 @@ class SameApiAsPushgatewayTest {
 
         JsonElement wanted =
                 JsonParser.parseString(pushgateway.get("/api/v1/status").text());
-        JsonElement answer =
+        JsonElement response =
                 JsonParser.parseString(quorumgate.get("/api/v1/status").text());
 
         // Debian's build has a flag for the place of the web page.
@@ -213,15 +213,15 @@ class SameApiAsPushgatewayTest {
                 .getAsJsonObject("data")
                 .getAsJsonObject("flags")
                 .remove("web.local-assets");
-        assertThat(keys(answer)).isEqualTo(keys(wanted));
+        assertThat(keys(response)).isEqualTo(keys(wanted));
     }
 
     private static void pushToBoth(
             Gateway pushgateway, Gateway quorumgate, String group, MetricFamily.Builder... families) throws Exception {
         byte[] body = delimited(families);
         assertThat(pushgateway.push(group, PROTOBUF, body).status()).isEqualTo(200);
-        Answer answer = quorumgate.push(group, PROTOBUF, body);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        Response response = quorumgate.push(group, PROTOBUF, body);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
 
     private static String shown(Gateway gateway) throws Exception {
@@ -229,13 +229,13 @@ class SameApiAsPushgatewayTest {
     }
 
     /** All but the length, the date, data, and hints, which are further lines. */
-    private static String essence(Answer answer) {
-        TreeMap<String, List<String>> headers = new TreeMap<>(answer.headers().map());
+    private static String essence(Response response) {
+        TreeMap<String, List<String>> headers = new TreeMap<>(response.headers().map());
         headers.keySet().removeAll(List.of("content-length", "transfer-encoding", "date"));
-        String text = answer.text().startsWith("{")
-                ? answer.text().substring(0, 27)
-                : answer.text().lines().findFirst().orElse("");
-        return answer.status() + " " + headers + " " + text;
+        String text = response.text().startsWith("{")
+                ? response.text().substring(0, 27)
+                : response.text().lines().findFirst().orElse("");
+        return response.status() + " " + headers + " " + text;
     }
 
     /** The keys of all objects, with their places. */

@@ -337,9 +337,9 @@ class BalancerTest {
             assertThat(nginx.push("/job/x", "m 1\n").status()).as("%s", setting).isEqualTo(setting.works() ? 200 : 502);
             assertThat(nginx.isReady()).as("%s", setting).isEqualTo(setting.works());
             for (String url : List.of(haProxy.gateway().url(), "http://" + nginxGrpc)) {
-                String answer = exportNothing(url);
-                assertThat(answer.contains("grpc-status: 0"))
-                        .as("%s: %s", setting, answer)
+                String response = exportNothing(url);
+                assertThat(response.contains("grpc-status: 0"))
+                        .as("%s: %s", setting, response)
                         .isEqualTo(setting.works());
             }
         }

@@ -105,12 +105,12 @@ class ReusedConnectionTest {
     /** One connection, which is used again and again, and never replaced. */
     private static final class Client implements Closeable {
         private final Socket socket;
-        private final BufferedReader answers;
+        private final BufferedReader responses;
         private final byte[] request;
 
         Client(URI to, String path) throws IOException {
             this.socket = new Socket(to.getHost(), to.getPort());
-            this.answers =
+            this.responses =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
             this.request = ("PUT " + path + " HTTP/1.1\r\nHost: " + to.getAuthority()
                             + "\r\nContent-Length: 9\r\n\r\nreused 1\n")
@@ -128,11 +128,11 @@ class ReusedConnectionTest {
 
         private String answer() throws IOException {
             socket.getOutputStream().write(request);
-            String first = answers.readLine();
+            String first = responses.readLine();
             if (first == null) {
                 throw new IOException("the connection was closed");
             }
-            for (String line = first; line != null && !line.isEmpty(); line = answers.readLine()) {
+            for (String line = first; line != null && !line.isEmpty(); line = responses.readLine()) {
                 if (line.toLowerCase(Locale.ROOT).startsWith("connection: close")) {
                     throw new IOException("the connection is to be closed after: " + first);
                 }

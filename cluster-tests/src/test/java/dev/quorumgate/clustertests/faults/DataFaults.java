@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -31,13 +31,13 @@ final class DataFaults {
     static Faults.Step fillHeaps(TestCluster cluster, ClusterNode receiver) throws Exception {
         Gateway gateway = receiver.gateway();
         long acknowledged = 0;
-        Answer answer;
+        Response response;
         int groups = 0;
         do {
-            answer = DataShapes.pushNativeHistograms(gateway, ManyGroups.path("heap", groups++), HISTOGRAMS, BUCKETS);
-            acknowledged += answer.status() == 200 ? HISTOGRAMS : 0;
-        } while (answer.status() != 507);
-        assertThat(answer.text()).contains("memory");
+            response = DataShapes.pushNativeHistograms(gateway, ManyGroups.path("heap", groups++), HISTOGRAMS, BUCKETS);
+            acknowledged += response.status() == 200 ? HISTOGRAMS : 0;
+        } while (response.status() != 507);
+        assertThat(response.text()).contains("memory");
         List<Callable<Long>> scrapes = new ArrayList<>();
         for (int i = 0; i < SCRAPERS_EACH; i++) {
             cluster.all().forEach(node -> scrapes.add(new EveryRead(node.gateway())::scrapedSeries));
@@ -56,7 +56,7 @@ final class DataFaults {
     static Faults.Step killDuringADeletion(TestCluster cluster, ClusterNode victim) throws Exception {
         Gateway gateway = cluster.except(victim).get(0).gateway();
         ManyGroups.push(gateway, "deleted", GROUPS);
-        CompletableFuture<Answer> deletion = ManyGroups.delete(gateway, "deleted");
+        CompletableFuture<Response> deletion = ManyGroups.delete(gateway, "deleted");
         Waiting.until(
                 "the deletion has begun",
                 () -> gateway.get("/api/v2/groups" + ManyGroups.path("deleted", 0))

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -47,7 +47,7 @@ class DrainTest {
         assertThat(drain.json().get("drained").getAsBoolean()).isTrue();
         assertThat(drain.json().get("was_drained").getAsBoolean()).isFalse();
         assertThat(drain.json().get("leader").getAsString()).isNotEqualTo(drained.name());
-        Answer ready = drained.gateway().send("GET", "/-/ready", "");
+        Response ready = drained.gateway().send("GET", "/-/ready", "");
         assertThat(ready.status()).isEqualTo(503);
         assertThat(ready.text()).contains("an operator has drained this node");
         assertThat(drained.gateway().push("/job/late", "m 1\n").status()).isEqualTo(200);

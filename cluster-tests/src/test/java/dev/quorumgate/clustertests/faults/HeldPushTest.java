@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -60,7 +60,7 @@ class HeldPushTest {
         // These reach the frozen leader, which takes them off the wire only when it is continued.
         List<Held> held = pushToEach(cluster.except(leader));
         for (Held each : held) {
-            each.answer.join();
+            each.response.join();
         }
         leader.process().resume();
 
@@ -85,7 +85,7 @@ class HeldPushTest {
         // Otherwise the third node would forward the push, and return the answer.
         network.cutOneWay(cluster.followers().get(1), follower);
         network.cutOneWay(leader, follower);
-        CompletableFuture<Answer> push = follower.gateway().pushAsync("/job/held", "held 2\n");
+        CompletableFuture<Response> push = follower.gateway().pushAsync("/job/held", "held 2\n");
         Waiting.until("the leader has applied the push", () -> value(leader, "held{instance=\"\",job=\"held\"}") == 2);
         assertThat(push).as("the answer, which cannot have arrived").isNotDone();
         // This waits for as long as a scrape may, which is longer than one try of a push: after it the answer of the
@@ -104,11 +104,11 @@ class HeldPushTest {
 
     /** A push on its way. */
     private record Held(
-            String job, Instant sent, CompletableFuture<Answer> answer, CompletableFuture<Instant> answered) {
+            String job, Instant sent, CompletableFuture<Response> response, CompletableFuture<Instant> answered) {
         static Held send(ClusterNode node, String job) {
             Instant sent = Instant.now();
-            CompletableFuture<Answer> answer = node.gateway().pushAsync("/job/" + job, "held 1\n");
-            return new Held(job, sent, answer, answer.thenApply(any -> Instant.now()));
+            CompletableFuture<Response> response = node.gateway().pushAsync("/job/" + job, "held 1\n");
+            return new Held(job, sent, response, response.thenApply(any -> Instant.now()));
         }
     }
 
@@ -124,9 +124,9 @@ class HeldPushTest {
 
     private static void assertEachAppliedOnce(List<Held> pushes, TestCluster cluster) {
         assertThat(pushes).allSatisfy(held -> {
-            Answer answer = held.answer.join();
-            assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-            assertThat(answer.latency()).isLessThan(PUSH_TIMEOUT);
+            Response response = held.response.join();
+            assertThat(response.status()).as(response.toString()).isEqualTo(200);
+            assertThat(response.latency()).isLessThan(PUSH_TIMEOUT);
         });
         Exposition shown = Exposition.parse(cluster.awaitEqualStates().text());
         assertThat(pushes).allSatisfy(held -> {
@@ -141,7 +141,7 @@ class HeldPushTest {
         return Exposition.parse(node.gateway().scrapePushed().text()).value(series);
     }
 
-    private static long index(Answer scrape) {
+    private static long index(Response scrape) {
         return Long.parseLong(scrape.header("Quorumgate-Applied-Index"));
     }
 

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -44,7 +44,7 @@ class MajorityLossTest {
         // Before, what it hands on may have been sent to the leader that was, and then it cannot say what came of it.
         Waiting.until("it has no known leader", () -> !survivor.gateway().isReady());
 
-        Answer push = survivor.gateway().push(GROUP, "last_success 2\n");
+        Response push = survivor.gateway().push(GROUP, "last_success 2\n");
 
         assertThat(push.status()).isEqualTo(503);
         assertThat(push.header("Retry-After")).isNotEmpty();
@@ -71,7 +71,7 @@ class MajorityLossTest {
         assertThat(survivor.gateway().push(GROUP, "last_success 1\n").status()).isEqualTo(200);
         killAllBut(survivor, cluster);
 
-        Answer push = survivor.gateway().push(GROUP, "last_success 2\n");
+        Response push = survivor.gateway().push(GROUP, "last_success 2\n");
 
         // Its log has the push already, which the others may get when they come back.
         assertThat(push.status()).isEqualTo(504);
@@ -125,7 +125,7 @@ class MajorityLossTest {
         String missing =
                 cluster.except(survivor).stream().map(ClusterNode::name).collect(Collectors.joining(", "));
 
-        Answer scrape = survivor.gateway().scrape();
+        Response scrape = survivor.gateway().scrape();
 
         assertThat(scrape.status()).isEqualTo(503);
         assertThat(scrape.text()).contains("no majority confirmed", "no response from " + missing);
@@ -136,7 +136,7 @@ class MajorityLossTest {
     }
 
     private static void assertMarkedAsStale(ClusterNode node, boolean stale) throws Exception {
-        Answer scrape = node.gateway().scrape();
+        Response scrape = node.gateway().scrape();
 
         assertThat(scrape.status()).isEqualTo(200);
         Exposition shown = Exposition.parse(scrape.text());

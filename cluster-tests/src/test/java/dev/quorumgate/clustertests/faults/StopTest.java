@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.faults;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -80,9 +80,9 @@ class StopTest {
         Waiting.until("it says that it is not ready", () -> !gateway.isReady());
         NodeProcess successor = run.process("successor", leader.process().command());
         successor.start();
-        Answer ready = gateway.send("GET", "/-/ready", "");
-        Answer push = gateway.push("/job/late", "m 1\n");
-        Answer scrape = gateway.scrapePushed();
+        Response ready = gateway.send("GET", "/-/ready", "");
+        Response push = gateway.push("/job/late", "m 1\n");
+        Response scrape = gateway.scrapePushed();
 
         assertThat(ready.status()).isEqualTo(503);
         assertThat(ready.text()).contains("this node is stopping");
@@ -130,13 +130,13 @@ class StopTest {
             assertThat(taken).isEqualTo(CONTINUE);
             out.write("m ".getBytes(US_ASCII));
 
-            Answer answer = node.gateway().send("POST", "/-/quit", "");
+            Response response = node.gateway().send("POST", "/-/quit", "");
             node.log().awaitSaying("received termination request via web service, exiting gracefully...");
             out.write("1\n".getBytes(US_ASCII));
             String underWay = new String(slow.getInputStream().readAllBytes(), US_ASCII);
 
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.text()).isEqualTo("Requesting termination... Goodbye!");
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.text()).isEqualTo("Requesting termination... Goodbye!");
             assertThat(underWay).startsWith("HTTP/1.1 200 ");
         }
         assertThat(node.process().awaitExit()).isZero();

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -43,11 +43,11 @@ class WipeTest {
                 if (i == PUSHES_EACH_ROUND / 2) {
                     wipe = wipeBy(nodes.get(round % nodes.size()));
                 }
-                List<CompletableFuture<Answer>> answers = nodes.stream()
+                List<CompletableFuture<Response>> responses = nodes.stream()
                         .map(node -> node.gateway().scrapePushedAsync())
                         .toList();
-                for (CompletableFuture<Answer> answer : answers) {
-                    List<Integer> shown = numbersIn(answer.join());
+                for (CompletableFuture<Response> response : responses) {
+                    List<Integer> shown = numbersIn(response.join());
                     assertWithoutHole(shown, pushed);
                     scrapes++;
                 }
@@ -95,7 +95,7 @@ class WipeTest {
         }
     }
 
-    private static List<Integer> numbersIn(Answer scrape) {
+    private static List<Integer> numbersIn(Response scrape) {
         assertThat(scrape.status()).isEqualTo(200);
         List<Integer> numbers = new ArrayList<>();
         scrape.text()

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -47,9 +47,9 @@ class EmptyKeyLabelTest {
     }
 
     private void pushTheSameSeries(TestCluster cluster) throws Exception {
-        Answer answer = cluster.node("n1").gateway().pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
-        assertThat(answer.status()).as("%s", answer).isIn(200, 400);
-        acknowledged += answer.status() == 200 ? 5 : 0;
+        Response response = cluster.node("n1").gateway().pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
+        assertThat(response.status()).as("%s", response).isIn(200, 400);
+        acknowledged += response.status() == 200 ? 5 : 0;
         assertTotal(cluster);
     }
 

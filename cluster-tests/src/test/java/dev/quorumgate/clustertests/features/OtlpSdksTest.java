@@ -15,7 +15,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
-import dev.quorumgate.clustertests.harness.proxy.AnswerDropper;
+import dev.quorumgate.clustertests.harness.proxy.ResponseDropper;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ class OtlpSdksTest {
         countOnce(run, 300, 15);
     }
 
-    private static void countOnce(TestRun run, int processes, int answersPerLoss) throws Exception {
+    private static void countOnce(TestRun run, int processes, int responsesPerLoss) throws Exception {
         assumeTrue(Files.isExecutable(HAPROXY), "skipped: the program 'haproxy' is missing");
         Map<String, List<String>> commands = new HashMap<>();
         for (String language : List.of("java", "node", "python")) {
@@ -94,7 +94,7 @@ class OtlpSdksTest {
             plan.flagsOf("n" + (i + 1), "--otlp.grpc-listen-address=127.0.0.1:" + grpcPorts.get(i));
         }
         TestCluster cluster = plan.start();
-        AnswerDropper dropper = new AnswerDropper(answersPerLoss);
+        ResponseDropper dropper = new ResponseDropper(responsesPerLoss);
         run.atEnd(dropper::close);
         String balancer = haProxy(run, cluster, grpcPorts, dropper);
         Prometheus prometheus = Prometheus.start(run, balancer, "pushed", FEATURES);
@@ -117,7 +117,7 @@ class OtlpSdksTest {
             assertThat(result.get().succeeded()).as(result.get().output()).isTrue();
         }
 
-        assertThat(dropper.dropped()).isGreaterThanOrEqualTo(FLUSHES * processes / answersPerLoss);
+        assertThat(dropper.dropped()).isGreaterThanOrEqualTo(FLUSHES * processes / responsesPerLoss);
         Waiting.untilAsserted("Prometheus has the totals", () -> assertTotals(prometheus, processes));
         List<Prometheus.Series> history = prometheus.history(SUMS);
         assertThat(history)
@@ -230,7 +230,7 @@ class OtlpSdksTest {
                 "");
     }
 
-    private static String haProxy(TestRun run, TestCluster cluster, List<Integer> grpcPorts, AnswerDropper dropper)
+    private static String haProxy(TestRun run, TestCluster cluster, List<Integer> grpcPorts, ResponseDropper dropper)
             throws IOException {
         String address = "127.0.0.1:" + FreePorts.take();
         List<String> command = new ArrayList<>(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -33,9 +33,9 @@ class OwnApiTest {
         List<ClusterNode> nodes = run.cluster().start().all();
 
         for (int i = 0; i < ROUNDS; i++) {
-            Answer pushed = nodes.get(i % 3).gateway().push("/job/a/round/" + i, "m " + i + "\n");
-            Answer read = nodes.get((i + 1) % 3).gateway().get("/api/v2/groups/job/a/round/" + i + "?metrics=true");
-            Answer listed = nodes.get((i + 2) % 3).gateway().get("/api/v2/groups?limit=1");
+            Response pushed = nodes.get(i % 3).gateway().push("/job/a/round/" + i, "m " + i + "\n");
+            Response read = nodes.get((i + 1) % 3).gateway().get("/api/v2/groups/job/a/round/" + i + "?metrics=true");
+            Response listed = nodes.get((i + 2) % 3).gateway().get("/api/v2/groups?limit=1");
 
             assertThat(pushed.status()).isEqualTo(200);
             assertThat(read.text()).contains("\"value\":\"" + i + "\"");
@@ -89,13 +89,13 @@ class OwnApiTest {
             long matching = json(deleter.send("DELETE", SELECTION + "&dry_run=true", ""))
                     .get("matching")
                     .getAsLong();
-            Answer answer = deleter.send("DELETE", SELECTION + "&expected_count=" + matching, "");
-            assertThat(answer.status()).as(answer.text()).isIn(200, 409);
-            if (answer.status() == 200) {
-                assertThat(json(answer).get("deleted").getAsLong()).isEqualTo(matching);
+            Response response = deleter.send("DELETE", SELECTION + "&expected_count=" + matching, "");
+            assertThat(response.status()).as(response.text()).isIn(200, 409);
+            if (response.status() == 200) {
+                assertThat(json(response).get("deleted").getAsLong()).isEqualTo(matching);
                 deleted += matching;
             } else {
-                assertThat(json(answer).get("matching").getAsLong()).isGreaterThan(matching);
+                assertThat(json(response).get("matching").getAsLong()).isGreaterThan(matching);
             }
         }
         thread.shutdown();
@@ -119,7 +119,7 @@ class OwnApiTest {
                 .orElse("");
     }
 
-    private static JsonObject json(Answer answer) {
-        return JsonParser.parseString(answer.text()).getAsJsonObject();
+    private static JsonObject json(Response response) {
+        return JsonParser.parseString(response.text()).getAsJsonObject();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Folders;
@@ -184,9 +184,9 @@ class RealSendersTest {
     }
 
     private static Map<String, JsonObject> jobs(Gateway gateway) throws Exception {
-        Answer answer = gateway.get("/api/v2/jobs");
-        assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-        return byName(JsonParser.parseString(answer.text()).getAsJsonObject());
+        Response response = gateway.get("/api/v2/jobs");
+        assertThat(response.status()).as("%s", response).isEqualTo(200);
+        return byName(JsonParser.parseString(response.text()).getAsJsonObject());
     }
 
     private static Map<String, JsonObject> byName(JsonObject list) {

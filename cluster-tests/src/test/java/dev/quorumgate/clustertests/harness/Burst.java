@@ -29,7 +29,7 @@ public final class Burst {
                     + "# TYPE batch_metric_%d gauge\nbatch_metric_%d %d\n".formatted(i, i, 123_456 + i))
             .collect(Collectors.joining());
 
-    private final Map<String, Integer> answers = new TreeMap<>();
+    private final Map<String, Integer> responses = new TreeMap<>();
     private long slowestNanos;
     private int open;
 
@@ -67,11 +67,11 @@ public final class Burst {
 
     /** Returns how many clients got each answer: "200", another status with its text, or the failure of the connection. */
     public Map<String, Integer> answers() {
-        return answers;
+        return responses;
     }
 
     public int failed() {
-        return answers.entrySet().stream()
+        return responses.entrySet().stream()
                 .filter(each -> !each.getKey().startsWith("2"))
                 .mapToInt(Map.Entry::getValue)
                 .sum();
@@ -84,7 +84,7 @@ public final class Burst {
 
     @Override
     public String toString() {
-        return answers + ", the slowest after " + slowest().toMillis() + " ms";
+        return responses + ", the slowest after " + slowest().toMillis() + " ms";
     }
 
     private void send(List<InetSocketAddress> servers, List<byte[]> requests) throws IOException {
@@ -150,16 +150,16 @@ public final class Burst {
             if (length < 0) {
                 end("closed without an answer");
             } else if (length > 0) {
-                String answer = new String(bytes.array(), 0, length, StandardCharsets.ISO_8859_1);
-                String status = answer.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length());
-                String text = answer.substring(answer.indexOf("\r\n\r\n") + 1).strip();
+                String response = new String(bytes.array(), 0, length, StandardCharsets.ISO_8859_1);
+                String status = response.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length());
+                String text = response.substring(response.indexOf("\r\n\r\n") + 1).strip();
                 end(status.startsWith("2") ? status : status + " " + text.replaceAll("[0-9]+", "N"));
             }
         }
 
-        void end(String answer) {
+        void end(String response) {
             slowestNanos = Math.max(slowestNanos, System.nanoTime() - dueNanos);
-            answers.merge(answer, 1, Integer::sum);
+            responses.merge(response, 1, Integer::sum);
             open--;
             closeQuietly(channel);
         }
@@ -169,7 +169,7 @@ public final class Burst {
         try {
             channel.close();
         } catch (IOException e) {
-            answers.merge("not closed: " + e, 1, Integer::sum);
+            responses.merge("not closed: " + e, 1, Integer::sum);
         }
     }
 }

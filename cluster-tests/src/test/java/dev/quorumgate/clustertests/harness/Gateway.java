@@ -65,82 +65,82 @@ public final class Gateway {
     }
 
     /** PUT: replaces the group, {@code /job/x/name/value}. */
-    public Answer push(String group, String body) throws IOException, InterruptedException {
+    public Response push(String group, String body) throws IOException, InterruptedException {
         return send(pushRequest(group, body));
     }
 
     /** PUT, without waiting for the answer. */
-    public CompletableFuture<Answer> pushAsync(String group, String body) {
+    public CompletableFuture<Response> pushAsync(String group, String body) {
         return sendAsync(pushRequest(group, body));
     }
 
     /** POST: replaces the metrics of the same names in the group. */
-    public Answer pushAdd(String group, String body) throws IOException, InterruptedException {
+    public Response pushAdd(String group, String body) throws IOException, InterruptedException {
         return send(request("/metrics" + group).POST(BodyPublishers.ofString(body)));
     }
 
     /** PUT of a body in another format. */
-    public Answer push(String group, String contentType, byte[] body) throws IOException, InterruptedException {
+    public Response push(String group, String contentType, byte[] body) throws IOException, InterruptedException {
         return send(
                 request("/metrics" + group).header("Content-Type", contentType).PUT(BodyPublishers.ofByteArray(body)));
     }
 
     /** PUT with an idempotency key, by a client that gives up after this time. */
-    public Answer pushWithKey(String group, String body, String key, Duration timeout)
+    public Response pushWithKey(String group, String body, String key, Duration timeout)
             throws IOException, InterruptedException {
         return send(pushRequest(group, body).header("Idempotency-Key", key).timeout(timeout));
     }
 
     /** POST of any body to any path. */
-    public Answer post(String path, String contentType, String body) throws IOException, InterruptedException {
+    public Response post(String path, String contentType, String body) throws IOException, InterruptedException {
         return send(request(path).header("Content-Type", contentType).POST(BodyPublishers.ofString(body)));
     }
 
-    public Answer delete(String group) throws IOException, InterruptedException {
+    public Response delete(String group) throws IOException, InterruptedException {
         return send(request("/metrics" + group).DELETE());
     }
 
     /** Sends a request without changes to its path. */
-    public Answer send(String method, String path, String body) throws IOException, InterruptedException {
+    public Response send(String method, String path, String body) throws IOException, InterruptedException {
         BodyPublisher publisher = body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body);
         return send(request(path).method(method, publisher));
     }
 
     /** Sends a request without a body, and does not wait for the answer. */
-    public CompletableFuture<Answer> sendAsync(String method, String path) {
+    public CompletableFuture<Response> sendAsync(String method, String path) {
         return sendAsync(request(path).method(method, BodyPublishers.noBody()));
     }
 
-    public Answer get(String path) throws IOException, InterruptedException {
+    public Response get(String path) throws IOException, InterruptedException {
         return send(request(path));
     }
 
     /** A scrape in one of the formats that {@code accept} names. */
-    public Answer get(String path, String accept) throws IOException, InterruptedException {
+    public Response get(String path, String accept) throws IOException, InterruptedException {
         return send(request(path).header("Accept", accept));
     }
 
     /** All that a Prometheus would get. */
-    public Answer scrape() throws IOException, InterruptedException {
+    public Response scrape() throws IOException, InterruptedException {
         return get("/metrics");
     }
 
     /** The pushed series alone: the same bytes on every node at one log index. */
-    public Answer scrapePushed() throws IOException, InterruptedException {
+    public Response scrapePushed() throws IOException, InterruptedException {
         return get(PUSHED);
     }
 
-    public CompletableFuture<Answer> scrapePushedAsync() {
+    public CompletableFuture<Response> scrapePushedAsync() {
         return sendAsync(request(PUSHED));
     }
 
     /** What the node says of itself. */
     public Exposition nodeMetrics() throws IOException, InterruptedException {
-        Answer answer = get(NODE);
-        if (answer.status() != 200) {
-            throw new IOException(url() + " answers a scrape with " + answer);
+        Response response = get(NODE);
+        if (response.status() != 200) {
+            throw new IOException(url() + " answers a scrape with " + response);
         }
-        return Exposition.parse(answer.text());
+        return Exposition.parse(response.text());
     }
 
     public boolean isReady() throws InterruptedException {
@@ -172,19 +172,19 @@ public final class Gateway {
         return request;
     }
 
-    private Answer send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    private Response send(HttpRequest.Builder request) throws IOException, InterruptedException {
         long begun = System.nanoTime();
         return answer(client.send(request.build(), BodyHandlers.ofString(StandardCharsets.UTF_8)), begun);
     }
 
-    private CompletableFuture<Answer> sendAsync(HttpRequest.Builder request) {
+    private CompletableFuture<Response> sendAsync(HttpRequest.Builder request) {
         long begun = System.nanoTime();
         return client.sendAsync(request.build(), BodyHandlers.ofString(StandardCharsets.UTF_8))
                 .thenApply(response -> answer(response, begun));
     }
 
-    private static Answer answer(HttpResponse<String> response, long begun) {
-        return new Answer(
+    private static Response answer(HttpResponse<String> response, long begun) {
+        return new Response(
                 response.statusCode(),
                 response.headers(),
                 response.body(),

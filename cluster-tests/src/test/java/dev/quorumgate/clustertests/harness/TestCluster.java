@@ -326,8 +326,8 @@ public final class TestCluster {
      * Waits until all running nodes serve the same log index, and checks that they then serve the same bytes and hash. Gives
      * what they serve.
      */
-    public Answer awaitEqualStates() {
-        List<Answer> scrapes = new ArrayList<>();
+    public Response awaitEqualStates() {
+        List<Response> scrapes = new ArrayList<>();
         Waiting.until("all nodes serve the same log index", () -> {
             scrapes.clear();
             for (ClusterNode node : running()) {
@@ -340,7 +340,7 @@ public final class TestCluster {
                                     .count()
                             == 1;
         });
-        Answer first = scrapes.get(0);
+        Response first = scrapes.get(0);
         assertThat(scrapes).allSatisfy(each -> {
             assertThat(each.header("Quorumgate-State-Hash")).isEqualTo(first.header("Quorumgate-State-Hash"));
             assertThat(each.text()).isEqualTo(first.text());

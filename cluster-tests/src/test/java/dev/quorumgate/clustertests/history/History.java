@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public final class History {
     }
 
     /** Judges a scrape that a node answered with 200. */
-    void judge(String node, Floor floor, Answer scrape) {
+    void judge(String node, Floor floor, Response scrape) {
         Judgement judgement = new Judgement(node, floor, scrape);
         judgement.pass();
         scrapes.incrementAndGet();
@@ -122,11 +122,11 @@ public final class History {
     private final class Judgement {
         private final String node;
         private final Floor floor;
-        private final Answer scrape;
+        private final Response scrape;
         private final Exposition shown;
         private final List<String> wrong = new ArrayList<>();
 
-        Judgement(String node, Floor floor, Answer scrape) {
+        Judgement(String node, Floor floor, Response scrape) {
             this.node = node;
             this.floor = floor;
             this.scrape = scrape;

@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Waiting;
 import java.io.IOException;
@@ -55,10 +55,10 @@ public final class Increments implements AutoCloseable {
         List<Gateway> all = gateways.get();
         Duration timeout = Duration.ofMillis(random.nextInt(8) == 0 ? 10 : 3000);
         try {
-            Answer answer = all.get(random.nextInt(all.size()))
+            Response response = all.get(random.nextInt(all.size()))
                     .pushWithKey("/job/functions", "# TYPE calls_total counter\ncalls_total 1\n", key, timeout);
-            answer.headers().firstValue("Quorumgate-Hint").ifPresent(hint -> recognized.incrementAndGet());
-            return answer.status() == 200;
+            response.headers().firstValue("Quorumgate-Hint").ifPresent(hint -> recognized.incrementAndGet());
+            return response.status() == 200;
         } catch (IOException e) {
             return false;
         }

@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -163,16 +163,16 @@ public final class PushLoad {
             long value = register.beginPush();
             Instant sent = Instant.now();
             try {
-                Answer answer = target.push(register.group(), body(register, value));
-                timeline.answered(sent, answer);
-                if (answer.status() == 200) {
+                Response response = target.push(register.group(), body(register, value));
+                timeline.answered(sent, response);
+                if (response.status() == 200) {
                     register.acknowledge(sent, Instant.now());
                     acknowledged.incrementAndGet();
-                    slowestNanos.accumulateAndGet(answer.latency().toNanos(), Math::max);
+                    slowestNanos.accumulateAndGet(response.latency().toNanos(), Math::max);
                     return;
                 }
-                failed(register, value, target, answer.toString());
-                if (answer.status() == 503) {
+                failed(register, value, target, response.toString());
+                if (response.status() == 503) {
                     register.refuse();
                     return;
                 }

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -25,7 +25,7 @@ public final class Scenario {
 
     private final TestRun run;
     private final Supplier<List<NodeLog>> logs;
-    private final Supplier<Answer> finalScrape;
+    private final Supplier<Response> finalScrape;
     private final History history = new History();
     private final ScrapeWatch watch;
     private final List<PushLoad> loads = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class Scenario {
     private Scenario(
             TestRun run,
             Supplier<List<NodeLog>> logs,
-            Supplier<Answer> finalScrape,
+            Supplier<Response> finalScrape,
             Function<History, ScrapeWatch> watch) {
         this.run = run;
         this.logs = logs;
@@ -131,7 +131,7 @@ public final class Scenario {
     /** Ends load and scrapes, waits until the nodes are equal, and checks everything that must be true at any time. */
     public void endAndCheck() throws InterruptedException {
         end();
-        Answer last = finalScrape.get();
+        Response last = finalScrape.get();
         Exposition shown = Exposition.parse(last.text());
         tell();
         SoftAssertions softly = new SoftAssertions();

@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -79,11 +79,11 @@ public final class ScrapeWatch {
         CompletableFuture<?>[] scrapes = new CompletableFuture<?>[count];
         for (int i = 0; i < count; i++) {
             History.Floor floor = history.floor();
-            scrapes[i] = node.gateway().scrapePushedAsync().handle((answer, failure) -> {
-                if (answer == null) {
+            scrapes[i] = node.gateway().scrapePushedAsync().handle((response, failure) -> {
+                if (response == null) {
                     failed(Target.of(node), String.valueOf(failure));
                 } else {
-                    take(Target.of(node), floor, answer);
+                    take(Target.of(node), floor, response);
                 }
                 return null;
             });
@@ -140,9 +140,9 @@ public final class ScrapeWatch {
         History.Floor floor = history.floor();
         Instant begun = Instant.now();
         try {
-            Answer answer = target.gateway().scrapePushed();
-            timeline.answered(begun, answer);
-            take(target, floor, answer);
+            Response response = target.gateway().scrapePushed();
+            timeline.answered(begun, response);
+            take(target, floor, response);
         } catch (IOException e) {
             timeline.failed(begun, e.toString());
             failed(target, e.toString());
@@ -151,14 +151,14 @@ public final class ScrapeWatch {
         }
     }
 
-    private void take(Target target, History.Floor floor, Answer answer) {
-        if (answer.status() == 200) {
-            history.judge(target.name(), floor, answer);
+    private void take(Target target, History.Floor floor, Response response) {
+        if (response.status() == 200) {
+            history.judge(target.name(), floor, response);
             counter(target).incrementAndGet();
-        } else if (answer.status() == 503) {
+        } else if (response.status() == 503) {
             unavailable.incrementAndGet();
         } else {
-            failed(target, answer.toString());
+            failed(target, response.toString());
         }
     }
 

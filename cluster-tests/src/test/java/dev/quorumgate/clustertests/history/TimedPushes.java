@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Gateway;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ public final class TimedPushes {
 
     private final String job;
     private final Gateway target;
-    private final List<CompletableFuture<Optional<Answer>>> acknowledgements = new ArrayList<>();
+    private final List<CompletableFuture<Optional<Response>>> acknowledgements = new ArrayList<>();
 
     public TimedPushes(String job, Gateway target) {
         this.job = job;
@@ -24,7 +24,7 @@ public final class TimedPushes {
 
     public void send() {
         acknowledgements.add(target.pushAsync("/job/" + job + "/instance/" + acknowledgements.size(), "timed 1\n")
-                .handle((answer, failure) -> Optional.ofNullable(answer).filter(each -> each.status() == 200)));
+                .handle((response, failure) -> Optional.ofNullable(response).filter(each -> each.status() == 200)));
     }
 
     /** Waits for all responses, and returns the series of the acknowledged pushes. */
@@ -42,7 +42,7 @@ public final class TimedPushes {
     public String awaitSummary() {
         long slowest = acknowledgements.stream()
                 .flatMap(each -> each.join().stream())
-                .mapToLong(answer -> answer.latency().toMillis())
+                .mapToLong(response -> response.latency().toMillis())
                 .max()
                 .orElse(0);
         return "%s %d/%d (%d ms)".formatted(job, awaitAcknowledged().size(), acknowledgements.size(), slowest);

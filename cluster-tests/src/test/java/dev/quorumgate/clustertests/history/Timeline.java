@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,15 +17,15 @@ public final class Timeline {
     /** A request that was not answered with 200. */
     public record Failure(Instant begun, String why) {}
 
-    synchronized void answered(Instant begun, Answer answer) {
-        if (answer.status() != 200) {
-            failed(begun, answer.toString());
+    synchronized void answered(Instant begun, Response response) {
+        if (response.status() != 200) {
+            failed(begun, response.toString());
             return;
         }
         if (begun.isAfter(lastSuccessBegun)) {
             lastSuccessBegun = begun;
         }
-        if (answer.latency().compareTo(SLOW) > 0) {
+        if (response.latency().compareTo(SLOW) > 0) {
             lastTroubleEnded = Instant.now();
         }
     }

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Program;
@@ -69,13 +69,13 @@ class BodySizeTest {
 
             // The others say once a second what they can store.
             Waiting.until("n2 refuses what the others cannot store", () -> {
-                CompletableFuture<Answer> tooLarge =
+                CompletableFuture<Response> tooLarge =
                         cluster.node("n2").gateway().pushAsync("/job/b", body(23));
                 assertThat(cluster.node("n3").gateway().push("/job/c", "m 1\n").status())
                         .isEqualTo(200);
-                Answer answer = tooLarge.join();
-                assertThat(answer.text()).contains("--push.max-body-size");
-                return answer.status() == 503;
+                Response response = tooLarge.join();
+                assertThat(response.text()).contains("--push.max-body-size");
+                return response.status() == 503;
             });
         }
         cluster.awaitEqualStates();

@@ -158,9 +158,9 @@ class BurstTest {
                 "--data-binary",
                 Burst.tenGauges()));
 
-        Shell.Result answers = Shell.run(command, Map.of(), "");
+        Shell.Result responses = Shell.run(command, Map.of(), "");
 
-        assertThat(answers.output().lines()).hasSize(CLIENTS).containsOnly("200");
+        assertThat(responses.output().lines()).hasSize(CLIENTS).containsOnly("200");
     }
 
     /** Each host sends 500 kB at 4 Mbit/s. The heaps are that of compose, and the smallest. */
@@ -185,14 +185,14 @@ class BurstTest {
         String header = isChunked ? "Transfer-Encoding: chunked" : "Accept: */*";
         long begun = System.nanoTime();
 
-        Shell.Result answers = Shell.run(
+        Shell.Result responses = Shell.run(
                 List.of("bash", "-c", hosts, cluster.node("n1").gateway().url(), body.toString(), header),
                 Map.of(),
                 "");
 
         run.note("the last answer came after "
                 + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
-        assertThat(answers.output().lines()).hasSize(40).containsOnly("200");
+        assertThat(responses.output().lines()).hasSize(40).containsOnly("200");
     }
 
     /** The pushes that wait for their turn must not wait for one timeout after the other. */
@@ -210,7 +210,7 @@ class BurstTest {
         Burst burst = Burst.run(Midnight.addresses(List.of(left)), 1400, Burst::push);
 
         run.note("a burst: " + burst);
-        assertThat(burst.answers().keySet()).allMatch(answer -> answer.matches("(?s)50[34] .*"));
+        assertThat(burst.answers().keySet()).allMatch(response -> response.matches("(?s)50[34] .*"));
         assertThat(burst.slowest()).isLessThan(Duration.ofSeconds(2 * 6));
     }
 

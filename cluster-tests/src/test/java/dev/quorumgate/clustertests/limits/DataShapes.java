@@ -1,7 +1,7 @@
 package dev.quorumgate.clustertests.limits;
 
 import com.google.gson.Gson;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Histogram;
@@ -77,7 +77,7 @@ public final class DataShapes {
     }
 
     /** Sends the next request. The first one is a huge group. */
-    Answer pushNext(Gateway gateway) throws IOException, InterruptedException {
+    Response pushNext(Gateway gateway) throws IOException, InterruptedException {
         int id = requests++;
         Shape shape = random.nextInt(10) == 0 ? SHAPES.get(random.nextInt(SHAPES.size())) : main;
         int size = 4000 + random.nextInt(8000);
@@ -129,29 +129,29 @@ public final class DataShapes {
         return labels;
     }
 
-    private Answer pushGroups(Gateway gateway, int families, IntFunction<Map<String, String>> labels)
+    private Response pushGroups(Gateway gateway, int families, IntFunction<Map<String, String>> labels)
             throws IOException, InterruptedException {
         List<Map<String, Object>> pushes = new ArrayList<>();
         for (int i = 0; i < GROUPS_PER_REQUEST; i++) {
             String body = lines(families, family -> "batch_metric_" + family + " " + random.nextInt(1_000_000));
             pushes.add(Map.of("labels", labels.apply(i), "method", "PUT", "body", body));
         }
-        Answer answer = gateway.post("/api/v2/push", "application/json", new Gson().toJson(Map.of("pushes", pushes)));
-        series += answer.status() == 200 ? (long) GROUPS_PER_REQUEST * families : 0;
-        return answer;
+        Response response = gateway.post("/api/v2/push", "application/json", new Gson().toJson(Map.of("pushes", pushes)));
+        series += response.status() == 200 ? (long) GROUPS_PER_REQUEST * families : 0;
+        return response;
     }
 
-    private Answer pushText(Gateway gateway, String job, int count, String body)
+    private Response pushText(Gateway gateway, String job, int count, String body)
             throws IOException, InterruptedException {
         return counted(gateway.pushAdd("/job/" + job, body), job, count);
     }
 
-    private Answer pushNative(Gateway gateway, String job, int count, int buckets)
+    private Response pushNative(Gateway gateway, String job, int count, int buckets)
             throws IOException, InterruptedException {
         return counted(pushNativeHistograms(gateway, "/job/" + job, count, buckets), job, count);
     }
 
-    public static Answer pushNativeHistograms(Gateway gateway, String group, int count, int buckets)
+    public static Response pushNativeHistograms(Gateway gateway, String group, int count, int buckets)
             throws IOException, InterruptedException {
         Histogram.Builder histogram = Histogram.newBuilder()
                 .setSchema(8)
@@ -171,12 +171,12 @@ public final class DataShapes {
         return gateway.push(group, PROTOBUF, body.toByteArray());
     }
 
-    private Answer counted(Answer answer, String job, long count) {
-        if (answer.status() == 200) {
+    private Response counted(Response response, String job, long count) {
+        if (response.status() == 200) {
             series += count;
             seriesByJob.merge(job, count, Long::sum);
         }
-        return answer;
+        return response;
     }
 
     private static String lines(int count, IntFunction<String> line) {

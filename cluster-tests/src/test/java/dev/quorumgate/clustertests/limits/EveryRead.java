@@ -65,8 +65,8 @@ public final class EveryRead {
     /** Returns the number of series in a scrape, without the times of the groups. */
     public long scrapedSeries() throws IOException {
         long series = 0;
-        try (InputStream answer = open(PUSHED, DELIMITED, "gzip")) {
-            CodedInputStream in = CodedInputStream.newInstance(answer);
+        try (InputStream response = open(PUSHED, DELIMITED, "gzip")) {
+            CodedInputStream in = CodedInputStream.newInstance(response);
             while (!in.isAtEnd()) {
                 int outer = in.pushLimit(in.readRawVarint32());
                 in.readTag();
@@ -140,8 +140,8 @@ public final class EveryRead {
     }
 
     /** Reads an answer to its end. */
-    static long checksum(InputStream answer) throws IOException {
-        try (CheckedInputStream in = new CheckedInputStream(answer, new CRC32())) {
+    static long checksum(InputStream response) throws IOException {
+        try (CheckedInputStream in = new CheckedInputStream(response, new CRC32())) {
             in.transferTo(OutputStream.nullOutputStream());
             return in.getChecksum().getValue();
         }

@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -51,12 +51,12 @@ class FullHeapTest {
         TestCluster cluster = start(run);
         ClusterNode node = cluster.node("n1");
         DataShapes data = new DataShapes(seed);
-        Answer answer = data.pushNext(node.gateway());
-        while (answer.status() == 200) {
-            answer = data.pushNext(node.gateway());
+        Response response = data.pushNext(node.gateway());
+        while (response.status() == 200) {
+            response = data.pushNext(node.gateway());
         }
         run.note("seed " + seed + ": " + data.series() + " series, mainly " + data.main());
-        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        assertThat(response.status()).as(response.text()).isEqualTo(507);
         EveryRead read = new EveryRead(node.gateway());
 
         read.scrapes();
@@ -85,11 +85,11 @@ class FullHeapTest {
                 .start();
         Gateway gateway = cluster.node("n1").gateway();
         cluster.cli().applyRules("rules: [{match: '{}', expected_every: 1s, grace: 1s, run_labels: []}]");
-        Answer answer = gateway.push("/job/dag", "rows 1\n");
-        for (int id = 0; answer.status() == 200; id++) {
-            answer = pushTasks(gateway, id);
+        Response response = gateway.push("/job/dag", "rows 1\n");
+        for (int id = 0; response.status() == 200; id++) {
+            response = pushTasks(gateway, id);
         }
-        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        assertThat(response.status()).as(response.text()).isEqualTo(507);
 
         EveryRead read = new EveryRead(gateway);
         read.inParallel(6, List.of("/job?name=dag", "/api/v2/jobs?job=dag", "/", "/metrics"));
@@ -98,7 +98,7 @@ class FullHeapTest {
         assertThat(gateway.get("/api/v2/jobs?job=dag").text()).contains("\"state\":\"overdue\"");
     }
 
-    private static Answer pushTasks(Gateway gateway, int runId) throws Exception {
+    private static Response pushTasks(Gateway gateway, int runId) throws Exception {
         String push = """
                 {"labels": {"job": "dag", "task": "t%d", "run_id": "%d"}, "method": "PUT", "body": "rows 1\\n"}""";
         return gateway.post(
@@ -199,8 +199,8 @@ class FullHeapTest {
                 .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + value + "\n")
                 .collect(Collectors.joining());
         for (int group = 0; group < HALF_A_HEAP_GROUPS; group++) {
-            Answer answer = gateway.push("/job/big" + group, body);
-            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+            Response response = gateway.push("/job/big" + group, body);
+            assertThat(response.status()).as(response.text()).isEqualTo(200);
         }
     }
 }

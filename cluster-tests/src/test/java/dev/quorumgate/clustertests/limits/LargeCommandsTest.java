@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -35,16 +35,16 @@ class LargeCommandsTest {
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
 
-        CompletableFuture<Answer> deletion = ManyGroups.delete(follower.gateway(), "ci");
+        CompletableFuture<Response> deletion = ManyGroups.delete(follower.gateway(), "ci");
         awaitPartlyDeleted(follower);
         assertThat(follower.gateway().push(LAST, "spared 1\n").status()).isEqualTo(200);
         leader.kill();
         assertThat(deletion).isNotDone();
 
-        JsonObject answer = JsonParser.parseString(deletion.get().text()).getAsJsonObject();
-        assertThat(answer.get("deleted").getAsInt()).isEqualTo(GROUPS - 1);
+        JsonObject response = JsonParser.parseString(deletion.get().text()).getAsJsonObject();
+        assertThat(response.get("deleted").getAsInt()).isEqualTo(GROUPS - 1);
         // The trash of these small nodes holds the groups of several steps, but not of all.
-        int restorable = GROUPS - 1 - answer.get("not_restorable").getAsInt();
+        int restorable = GROUPS - 1 - response.get("not_restorable").getAsInt();
         assertThat(restorable).isGreaterThan(GROUPS / 4);
         assertThat(cluster.awaitEqualStates().text()).contains("spared{").doesNotContain("metric_0");
         JsonObject listed = cluster.cli()
@@ -69,7 +69,7 @@ class LargeCommandsTest {
         TestCluster cluster = filled(run);
         ClusterNode leader = cluster.leader();
 
-        CompletableFuture<Answer> deletion = ManyGroups.delete(leader.gateway(), "ci");
+        CompletableFuture<Response> deletion = ManyGroups.delete(leader.gateway(), "ci");
         awaitPartlyDeleted(leader);
         for (ClusterNode node : cluster.all()) {
             node.kill();

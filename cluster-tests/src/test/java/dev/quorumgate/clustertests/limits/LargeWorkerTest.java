@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Program;
@@ -47,9 +47,9 @@ class LargeWorkerTest {
         for (int round = 0; round < ROUNDS; round++) {
             String body = body(round);
             long begun = System.nanoTime();
-            Answer answer = nodes.get(round % 3).gateway().push("/job/flink-a30fb05a9ac18e05110b6380aabfea80", body);
+            Response response = nodes.get(round % 3).gateway().push("/job/flink-a30fb05a9ac18e05110b6380aabfea80", body);
             large.add(Duration.ofNanos(System.nanoTime() - begun).toMillis());
-            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+            assertThat(response.status()).as(response.text()).isEqualTo(200);
             assertThat(nodes.get((round + 1) % 3)
                             .gateway()
                             .scrapePushed()
@@ -85,10 +85,10 @@ class LargeWorkerTest {
         cluster.awaitAllReady();
         cluster.cli().require("leader", "transfer", "n3");
 
-        Answer answer = cluster.node("n1").gateway().push("/job/flink", body(1));
+        Response response = cluster.node("n1").gateway().push("/job/flink", body(1));
 
-        assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.text()).contains("the member with the least memory");
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.text()).contains("the member with the least memory");
         assertThat(cluster.node("n3").gateway().push("/job/small", "m 1\n").status())
                 .isEqualTo(200);
     }
@@ -102,9 +102,9 @@ class LargeWorkerTest {
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> {
                     long begun = System.nanoTime();
-                    Answer answer =
+                    Response response =
                             nodes.get(times.size() % 3).gateway().push("/job/small", "m " + times.size() + "\n");
-                    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+                    assertThat(response.status()).as(response.text()).isEqualTo(200);
                     times.add(Duration.ofNanos(System.nanoTime() - begun).toMillis());
                     return isEnding;
                 });

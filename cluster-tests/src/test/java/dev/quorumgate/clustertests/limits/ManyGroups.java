@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Gateway;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +24,8 @@ public final class ManyGroups {
                             i -> "{\"labels\":{\"job\":\"%s\",\"instance\":\"%s\"},\"method\":\"PUT\",\"body\":\"%s\"}"
                                     .formatted(job, instance(i), BODY))
                     .collect(Collectors.joining(",", "{\"pushes\":[", "]}"));
-            Answer answer = gateway.post("/api/v2/push", "application/json", request);
-            assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+            Response response = gateway.post("/api/v2/push", "application/json", request);
+            assertThat(response.status()).as("%s", response).isEqualTo(200);
         }
     }
 
@@ -34,13 +34,13 @@ public final class ManyGroups {
         return "/job/" + job + "/instance/" + instance(number);
     }
 
-    public static CompletableFuture<Answer> delete(Gateway gateway, String job) {
+    public static CompletableFuture<Response> delete(Gateway gateway, String job) {
         return gateway.sendAsync("DELETE", selecting(job));
     }
 
     public static boolean exist(Gateway gateway, String job) throws IOException, InterruptedException {
-        Answer answer = gateway.get(selecting(job) + "&limit=1");
-        return answer.status() != 200 || answer.text().contains("\"job\":\"" + job + "\"");
+        Response response = gateway.get(selecting(job) + "&limit=1");
+        return response.status() != 200 || response.text().contains("\"job\":\"" + job + "\"");
     }
 
     private static String selecting(String job) {

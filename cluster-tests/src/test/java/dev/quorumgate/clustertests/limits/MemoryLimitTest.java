@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -96,12 +96,12 @@ class MemoryLimitTest {
                             "# HELP rows_%d Rows that the last run has read.\nrows_%d %d\n".formatted(i, i, rounds))
                     .collect(Collectors.joining());
             for (int first = 0; first < GROUPS; first += CLIENTS) {
-                List<CompletableFuture<Answer>> answers = IntStream.range(first, first + CLIENTS)
+                List<CompletableFuture<Response>> responses = IntStream.range(first, first + CLIENTS)
                         .mapToObj(group -> nodes.get(group % nodes.size())
                                 .gateway()
                                 .pushAsync(ManyGroups.path("batch", group), body))
                         .toList();
-                assertThat(answers.stream().map(CompletableFuture::join)).allMatch(answer -> answer.status() == 200);
+                assertThat(responses.stream().map(CompletableFuture::join)).allMatch(response -> response.status() == 200);
             }
             for (String path : List.of("/metrics", "/")) {
                 assertThat(nodes.get(time % nodes.size()).gateway().get(path).status())

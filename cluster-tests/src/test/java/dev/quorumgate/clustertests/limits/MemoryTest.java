@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -35,16 +35,16 @@ class MemoryTest {
         ClusterNode node = run.cluster().nodes(1).start().node("n1");
         String body = series(SERIES);
 
-        Answer answer = node.gateway().push("/job/big0", body);
+        Response response = node.gateway().push("/job/big0", body);
         int groups = 1;
-        while (answer.status() == 200 && groups < GROUPS_MAX) {
-            answer = node.gateway().push("/job/big" + groups, body);
+        while (response.status() == 200 && groups < GROUPS_MAX) {
+            response = node.gateway().push("/job/big" + groups, body);
             groups++;
         }
 
         run.note(groups + " pushes of " + SERIES + " series");
-        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
-        assertThat(answer.text()).contains("the memory of n1 is nearly full; delete groups");
+        assertThat(response.status()).as(response.text()).isEqualTo(507);
+        assertThat(response.text()).contains("the memory of n1 is nearly full; delete groups");
         assertThat(node.gateway().get("/metrics?collect%5B%5D=node").status()).isEqualTo(200);
         for (int i = 0; i < groups / 2; i++) {
             assertThat(node.gateway().delete("/job/big" + i).status()).isEqualTo(202);
@@ -64,7 +64,7 @@ class MemoryTest {
         Gateway gateway = cluster.leader().gateway();
         String body = series(2_000).replace("/p/", "/p".repeat(50));
         int stored = 0;
-        Answer response = gateway.push("/job/big0", body);
+        Response response = gateway.push("/job/big0", body);
         while (response.status() == 200 && ++stored < GROUPS_MAX) {
             response = gateway.push("/job/big" + stored, body);
         }
@@ -107,16 +107,16 @@ class MemoryTest {
             sender.start();
         }
 
-        List<Answer> answers = new ArrayList<>();
+        List<Response> responses = new ArrayList<>();
         for (int i = 0; i < SMALL_PUSHES; i++) {
-            answers.add(gateway.push("/job/small", "m " + i + "\n"));
+            responses.add(gateway.push("/job/small", "m " + i + "\n"));
         }
         isOver.set(true);
         for (Thread sender : senders) {
             sender.join();
         }
 
-        assertThat(answers).allMatch(answer -> answer.status() == 200);
+        assertThat(responses).allMatch(response -> response.status() == 200);
     }
 
     @Tag("long")

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Burst;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -49,8 +49,8 @@ class SmallHeapTest {
         List<ClusterNode> others = cluster.except(late);
         assertThat(late.process().stop()).isZero();
         for (int i = 0; i < 100; i++) {
-            Answer answer = others.get(i % 2).gateway().push("/job/large", OF_450_KB);
-            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+            Response response = others.get(i % 2).gateway().push("/job/large", OF_450_KB);
+            assertThat(response.status()).as(response.text()).isEqualTo(200);
         }
         List<Socket> kept = keepConnections(run, Midnight.addresses(others), 2000);
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -99,17 +99,17 @@ class SmallHeapTest {
         double full = used(small, "senders");
 
         String body = "big{v=\"" + "x".repeat(20_000) + "\"} 1\n";
-        Answer answer;
+        Response response;
         int group = 0;
         do {
-            answer = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
-        } while (answer.status() == 200 && used(small, "senders") > full / 2);
+            response = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
+        } while (response.status() == 200 && used(small, "senders") > full / 2);
 
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        while (answer.status() == 200) {
-            answer = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        while (response.status() == 200) {
+            response = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
         }
-        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        assertThat(response.status()).as(response.text()).isEqualTo(507);
         small.log().awaitSaying("estimated usage");
         assertThat(small.log().lines())
                 .anyMatch(line -> line.matches(".*estimated usage: .*groups [0-9.]+ MiB.*delete groups.*"));
@@ -199,14 +199,14 @@ class SmallHeapTest {
     private static String exchange(Socket socket) throws IOException {
         socket.getOutputStream().write(Burst.push(0, "User-Agent: a client library", "Accept: text/plain"));
         InputStream in = socket.getInputStream();
-        byte[] answer = new byte[1024];
-        return new String(answer, 0, Math.max(0, in.read(answer)), StandardCharsets.ISO_8859_1);
+        byte[] response = new byte[1024];
+        return new String(response, 0, Math.max(0, in.read(response)), StandardCharsets.ISO_8859_1);
     }
 
     private int scrapeUntilOver(ClusterNode node) throws Exception {
         int scrapes = 0;
         for (; !isOver.get(); scrapes++) {
-            Answer scrape = node.gateway().scrape();
+            Response scrape = node.gateway().scrape();
             assertThat(scrape.status()).as("a scrape").isEqualTo(200);
         }
         return scrapes;
@@ -215,14 +215,14 @@ class SmallHeapTest {
     private int sendLargeBodiesUntilOver(ClusterNode node) throws Exception {
         int rounds = 0;
         for (; !isOver.get(); rounds++) {
-            List<CompletableFuture<Answer>> tooLarge = IntStream.range(0, 8)
+            List<CompletableFuture<Response>> tooLarge = IntStream.range(0, 8)
                     .mapToObj(i -> node.gateway().pushAsync("/job/huge", OF_7_MB))
                     .toList();
             assertThat(node.gateway().push("/job/large", OF_450_KB).status()).isEqualTo(200);
             assertThat(node.gateway().send("POST", "/ping/job/huge", OF_7_MB).text())
                     .contains("the ping was stored without its output");
             assertThat(tooLarge.stream().map(CompletableFuture::join))
-                    .allMatch(answer -> answer.status() == 413 && answer.text().contains("more memory"));
+                    .allMatch(response -> response.status() == 413 && response.text().contains("more memory"));
         }
         return rounds;
     }

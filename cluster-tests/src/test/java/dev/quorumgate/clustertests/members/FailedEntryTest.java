@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -259,9 +259,9 @@ class FailedEntryTest {
     }
 
     private static void stopWithAPush(ClusterNode node, String job) throws Exception {
-        CompletableFuture<Answer> answer = node.gateway().pushAsync("/job/" + job, "m 1\n");
+        CompletableFuture<Response> response = node.gateway().pushAsync("/job/" + job, "m 1\n");
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_APPLY);
-        assertThat(answer.thenApply(Answer::status).exceptionally(failure -> 0).get())
+        assertThat(response.thenApply(Response::status).exceptionally(failure -> 0).get())
                 .isNotEqualTo(200);
     }
 

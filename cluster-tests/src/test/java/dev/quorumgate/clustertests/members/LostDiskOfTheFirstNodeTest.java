@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -114,13 +114,13 @@ class LostDiskOfTheFirstNodeTest {
         void startAndRequireRefusal() throws Exception {
             process.start();
             Waiting.until(name + " listens", this::isListening);
-            Answer push = gateway.push(PUSH, "saved 2\n");
+            Response push = gateway.push(PUSH, "saved 2\n");
             assertThat(push.status()).as(push.text()).isEqualTo(503);
             assertThat(push.text()).contains("has this node, n1, as a member").contains("--cluster.join=");
-            Answer scrape = gateway.get("/metrics?collect[]=pushed");
+            Response scrape = gateway.get("/metrics?collect[]=pushed");
             assertThat(scrape.status()).isEqualTo(503);
             assertThat(scrape.text()).contains("has this node, n1, as a member");
-            Answer ready = gateway.get("/-/ready");
+            Response ready = gateway.get("/-/ready");
             assertThat(ready.status()).isEqualTo(503);
             assertThat(ready.text()).contains("has this node, n1, as a member");
             process.log().awaitSaying("this node is rejecting pushes: cluster ");

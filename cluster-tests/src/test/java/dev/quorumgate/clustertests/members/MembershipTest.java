@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -169,7 +169,7 @@ class MembershipTest {
             throws IOException, InterruptedException {
         NodeProcess other = both.get(leader.equals(both.get(0)) ? 1 : 0).process();
         other.pause();
-        CompletableFuture<Answer> push = leader.gateway().pushAsync("/job/lonely", "lonely 1\n");
+        CompletableFuture<Response> push = leader.gateway().pushAsync("/job/lonely", "lonely 1\n");
         Cli.Result health = cluster.cli()
                 .with("QUORUMGATE_ENDPOINTS", leader.address().admin())
                 .run("health", "--timeout=4s");

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -93,7 +93,7 @@ class NewClusterTest {
         Gateway gateway = cluster.leader().gateway();
         assertThat(gateway.push("/job/gone", "gone 1\n").status()).isEqualTo(200);
         assertThat(gateway.delete("/job/gone").status()).isEqualTo(202);
-        Answer ping = gateway.get("/ping/job/cron");
+        Response ping = gateway.get("/ping/job/cron");
         assertThat(ping.status()).as("%s", ping).isEqualTo(200);
         cluster.cli().require("group", "restore", "--match={job=\"gone\"}");
         assertThat(cluster.awaitEqualStates().text()).contains("gone{instance=\"\",job=\"gone\"} 1\n");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -73,7 +73,7 @@ class RecoverTest {
         restoreTheOthers(cluster, done.get("file").getAsString(), members);
         cluster.startAll();
         cluster.awaitAllReady();
-        Answer served = cluster.awaitEqualStates();
+        Response served = cluster.awaitEqualStates();
         assertThat(served.header("Quorumgate-State-Hash"))
                 .isEqualTo(plan.get("hash").getAsString());
         assertThat(served.text()).contains("held{instance=\"\",job=\"held-by-all\"} 1\n");

@@ -33,10 +33,10 @@ record Step(Action action, Outcome older, Outcome current, Set<String> olderSeri
 
     @Override
     public String toString() {
-        String answers = action + "\n  older:   " + older + "\n  current: " + current;
+        String responses = action + "\n  older:   " + older + "\n  current: " + current;
         return !older.endsLike(current)
-                ? answers
-                : answers
+                ? responses
+                : responses
                         + "\n  missing fields: " + missingFields()
                         + "\n  only older:   " + without(olderSeries, currentSeries)
                         + "\n  only current: " + without(currentSeries, olderSeries);

@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -68,7 +68,7 @@ class BackupTest {
     @Test
     void restoresToASingleNode(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        Answer before = filled(cluster);
+        Response before = filled(cluster);
         Path file = run.folder("backups").resolve("a.qgb");
         JsonObject saved = cluster.cli()
                 .require("backup", "save", file.toString(), "-o", "json")
@@ -101,7 +101,7 @@ class BackupTest {
     @Test
     void restoresToAllMembersAndRefusesTheOldOnes(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        Answer before = filled(cluster);
+        Response before = filled(cluster);
         String file = run.folder("backups").resolve("a.qgb").toString();
         Cli cli = cluster.cli();
         cli.require("backup", "save", file);
@@ -199,7 +199,7 @@ class BackupTest {
     @Test
     void backsUpANonVotingMember(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
-        Answer before = filled(cluster);
+        Response before = filled(cluster);
         Cli cli = cluster.cli(); // asks the member: who waits to be taken in knows no leader
         ClusterNode coming = cluster.join("n2");
         coming.start();
@@ -213,7 +213,7 @@ class BackupTest {
 
         assertThat(saved.get("node").getAsString()).isEqualTo("n2");
         // While a new member is slow to catch up, the leader appends a mark, whose time is part of the hash.
-        Answer after = cluster.node("n1").gateway().scrapePushed();
+        Response after = cluster.node("n1").gateway().scrapePushed();
         assertThat(after.text()).isEqualTo(before.text());
         assertThat(saved.get("hash").getAsString()).isEqualTo(after.header("Quorumgate-State-Hash"));
     }
@@ -222,7 +222,7 @@ class BackupTest {
     @Test
     void isMarkedStaleWithoutAMajorityOrRefused(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--scrape.timeout=2s").start();
-        Answer before = filled(cluster);
+        Response before = filled(cluster);
         cluster.node("n1").kill();
         cluster.node("n2").kill();
         Path file = run.folder("backups").resolve("a.qgb");
@@ -261,7 +261,7 @@ class BackupTest {
     }
 
     /** Pushes metrics of several types, and returns the scrape. */
-    private static Answer filled(TestCluster cluster) throws Exception {
+    private static Response filled(TestCluster cluster) throws Exception {
         Gateway gateway = cluster.leader().gateway();
         for (int i = 0; i < 30; i++) {
             String body = "# HELP m of " + i + "\n# TYPE m gauge\nm{a=\"" + i + "\"} " + i
@@ -296,11 +296,11 @@ class BackupTest {
         private void scrape(Gateway gateway) {
             try {
                 while (!ended.get()) {
-                    Answer answer = gateway.scrapePushed();
-                    if (answer.status() == 200) {
+                    Response response = gateway.scrapePushed();
+                    if (response.status() == 200) {
                         hashes.put(
-                                Long.parseLong(answer.header("Quorumgate-Applied-Index")),
-                                answer.header("Quorumgate-State-Hash"));
+                                Long.parseLong(response.header("Quorumgate-Applied-Index")),
+                                response.header("Quorumgate-State-Hash"));
                     }
                 }
             } catch (InterruptedException e) {

@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -53,14 +53,14 @@ class NoSpaceTest {
 
         disk.fill();
 
-        Answer refused = awaitRefusal(node);
+        Response refused = awaitRefusal(node);
         assertThat(refused.text())
                 .startsWith("not stored: the disk of n1 (")
                 .contains(
                         "24 MiB must stay free) is nearly full; free some space there. Scrapes and deletions still work");
         assertThat(refused.header("Retry-After")).isEqualTo("10");
         assertThat(node.gateway().delete("/job/deleted").status()).isEqualTo(202);
-        Answer scrape = node.gateway().scrapePushed();
+        Response scrape = node.gateway().scrapePushed();
         assertThat(scrape.status()).isEqualTo(200);
         assertThat(scrape.text()).contains("job=\"kept\"").doesNotContain("job=\"deleted\"");
         assertThat(node.gateway().isReady()).isTrue();
@@ -111,7 +111,7 @@ class NoSpaceTest {
         awaitAlarms(cluster, first, second);
 
         for (ClusterNode node : cluster.all()) {
-            Answer refused = awaitRefusal(node);
+            Response refused = awaitRefusal(node);
             assertThat(refused.text())
                     .startsWith("not stored: the disks of " + first + " (")
                     .contains(" free, 24 MiB must stay free), " + second + " (")
@@ -119,7 +119,7 @@ class NoSpaceTest {
         }
         assertThat(leader.gateway().delete("/job/deleted").status()).isEqualTo(202);
         for (ClusterNode node : cluster.all()) {
-            Answer scrape = node.gateway().scrapePushed();
+            Response scrape = node.gateway().scrapePushed();
             assertThat(scrape.status()).isEqualTo(200);
             assertThat(scrape.text()).doesNotContain("job=\"deleted\"");
         }
@@ -234,8 +234,8 @@ class NoSpaceTest {
         assertThat(node.gateway().push("/job/" + job, "m 1\n").status()).isEqualTo(200);
     }
 
-    private static Answer awaitRefusal(ClusterNode node) {
-        Answer[] last = new Answer[1];
+    private static Response awaitRefusal(ClusterNode node) {
+        Response[] last = new Response[1];
         Waiting.until("pushes to " + node + " are refused for want of room", () -> {
             last[0] = node.gateway().push("/job/refused", "m 1\n");
             return last[0].status() == 507;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -230,7 +230,7 @@ class RollingUpgradeTest {
         return next;
     }
 
-    private static Answer export(Gateway gateway, String name, int temporality, int value, long startNanos)
+    private static Response export(Gateway gateway, String name, int temporality, int value, long startNanos)
             throws Exception {
         return gateway.post(
                 "/v1/metrics", "application/json", EXPORT.formatted(name, temporality, value, startNanos, nowNanos()));
@@ -251,7 +251,7 @@ class RollingUpgradeTest {
     }
 
     private interface Request {
-        Answer send(Gateway gateway, int number) throws Exception;
+        Response send(Gateway gateway, int number) throws Exception;
     }
 
     private record Client(AtomicInteger acknowledged, Future<?> task) {
@@ -265,9 +265,9 @@ class RollingUpgradeTest {
         FutureTask<Integer> task = new FutureTask<>(() -> {
             for (int number = 1; !isEnding; number++) {
                 List<ClusterNode> nodes = inService;
-                Answer answer = request.send(nodes.get(number % nodes.size()).gateway(), number);
-                assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-                assertThat(answer.text()).doesNotContain("rejectedDataPoints");
+                Response response = request.send(nodes.get(number % nodes.size()).gateway(), number);
+                assertThat(response.status()).as("%s", response).isEqualTo(200);
+                assertThat(response.text()).doesNotContain("rejectedDataPoints");
                 acknowledged.set(number);
             }
             return acknowledged.get();

@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -50,7 +50,7 @@ class StoppedClusterTest {
         assertThat(commonValues(cluster)).containsAllEntriesOf(before);
 
         Gateway gateway = cluster.node("n1").gateway();
-        Answer repeated = gateway.pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
+        Response repeated = gateway.pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
         assertThat(repeated.status()).as("%s", repeated).isEqualTo(400);
         assertThat(gateway.pushAdd("/job/sum/instance/h1", "done_total 1\n").status())
                 .isEqualTo(200);

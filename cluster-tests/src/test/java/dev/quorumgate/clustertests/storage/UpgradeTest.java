@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.recovery.RecoverySources;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -97,11 +97,11 @@ class UpgradeTest {
         node.start();
         Waiting.until("the node is ready", gateway::isReady);
 
-        Answer scrape = scrape();
+        Response scrape = scrape();
         assertThat(scrape.text()).isEqualTo(Files.readString(version.resolve("data-scrape.txt")));
         node.log().awaitSaying("the cluster uses log format " + LogFormat.NEWEST);
         assertThat(gateway.push("/job/new", "new 1\n").status()).isEqualTo(200);
-        Answer written = scrape();
+        Response written = scrape();
         assertThat(node.stop()).isZero();
         node.start();
         Waiting.until("the node is ready", gateway::isReady);
@@ -285,7 +285,7 @@ class UpgradeTest {
         }
     }
 
-    private Answer scrape() throws Exception {
+    private Response scrape() throws Exception {
         return gateway.get("/metrics?collect%5B%5D=pushed", "text/plain;escaping=allow-utf-8");
     }
 

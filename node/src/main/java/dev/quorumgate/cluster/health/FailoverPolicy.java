@@ -36,7 +36,7 @@ record FailoverPolicy(Duration electionTimeout, Duration pushTimeout) {
     static Duration quorumSyncLatency(List<MemberStatus> others, int voters) {
         int needed = QuorumSafety.majorityOf(voters) - 1;
         List<NodeReport> fastest = FencingPolicy.ofVoters(
-                        others.stream().filter(MemberStatus::answers).toList())
+                        others.stream().filter(MemberStatus::responses).toList())
                 .filter(voter -> voter.isRunning()
                         && voter.role() != RaftStatus.Role.LEADER
                         && voter.impairedBecause().isEmpty())

@@ -33,7 +33,7 @@ final class LinkMonitor implements Closeable {
             }
         });
         probes.keySet().retainAll(members);
-        others.forEach(other -> probe(other).tick(other.answers()));
+        others.forEach(other -> probe(other).tick(other.responses()));
         List<String> cut = others.stream()
                 .filter(other -> other.isVoter() && cannotReachThisNode(other))
                 .map(voter -> voter.member().name())

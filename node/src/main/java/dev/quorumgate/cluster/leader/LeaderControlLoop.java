@@ -38,7 +38,7 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
     }
 
     @Override
-    public boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Answer> fresh) {
+    public boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> fresh) {
         tenure = tenure.next(local, nanos.getAsLong());
         admission.decide(local, own(local.self().name(), local.disk()), others, tenure);
         if (admission.knowsEntryLimits()) {
@@ -59,16 +59,16 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
         return clocks.isRight(member);
     }
 
-    private void compareClocks(List<MemberStatus> followers, Optional<MemberStatus.Answer> fresh) {
+    private void compareClocks(List<MemberStatus> followers, Optional<MemberStatus.Response> fresh) {
         Set<String> heard = followers.stream()
                 .filter(tenure::hears)
                 .map(follower -> follower.member().name())
                 .collect(Collectors.toSet());
         clocks.keepOnly(heard);
-        fresh.ifPresent(answer -> {
-            String member = answer.report().self().name();
+        fresh.ifPresent(response -> {
+            String member = response.report().self().name();
             if (heard.contains(member)) {
-                clocks.compare(member, answer.askedAt(), answer.report().clock(), answer.roundTrip());
+                clocks.compare(member, response.askedAt(), response.report().clock(), response.roundTrip());
             }
         });
     }

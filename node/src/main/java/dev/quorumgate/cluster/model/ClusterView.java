@@ -36,7 +36,7 @@ public record ClusterView(ClusterConfiguration configuration, Map<NodeId, NodeRe
     }
 
     /** A report, or the reason why there is none. */
-    private record Answer(NodeId id, Optional<NodeReport> report, String silentBecause) {}
+    private record Response(NodeId id, Optional<NodeReport> report, String silentBecause) {}
 
     /**
      * Asks all members at the same time. They answer once they have applied a log index, or shortly before the timeout.
@@ -53,7 +53,7 @@ public record ClusterView(ClusterConfiguration configuration, Map<NodeId, NodeRe
         return ask(asking, known.all(), time).thenCompose(first -> {
             ClusterConfiguration newest = newest(known, first);
             List<Member> unasked = newest.all().stream()
-                    .filter(member -> first.stream().noneMatch(answer -> answer.id.equals(member.id())))
+                    .filter(member -> first.stream().noneMatch(response -> response.id.equals(member.id())))
                     .toList();
             Duration left = time.minusNanos(System.nanoTime() - begun);
             return ask(asking, unasked, left.isNegative() ? Duration.ZERO : left)
@@ -61,36 +61,36 @@ public record ClusterView(ClusterConfiguration configuration, Map<NodeId, NodeRe
         });
     }
 
-    private static CompletableFuture<List<Answer>> ask(Asking asking, List<Member> members, Duration time) {
-        List<CompletableFuture<Answer>> answers = members.stream()
+    private static CompletableFuture<List<Response>> ask(Asking asking, List<Member> members, Duration time) {
+        List<CompletableFuture<Response>> responses = members.stream()
                 .map(member -> asking.ask(member, time)
-                        .handle((report, failure) -> new Answer(
+                        .handle((report, failure) -> new Response(
                                 member.id(),
                                 Optional.ofNullable(report),
                                 failure == null
                                         ? "it does not respond"
                                         : String.valueOf(Futures.cause(failure).getMessage()))))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                .thenApply(done -> responses.stream().map(CompletableFuture::join).toList());
     }
 
-    private static ClusterConfiguration newest(ClusterConfiguration known, List<Answer> answers) {
-        return answers.stream()
-                .flatMap(answer -> answer.report.stream())
+    private static ClusterConfiguration newest(ClusterConfiguration known, List<Response> responses) {
+        return responses.stream()
+                .flatMap(response -> response.report.stream())
                 .map(NodeReport::configuration)
                 .filter(each -> each.index() > known.index())
                 .max(Comparator.comparingLong(ClusterConfiguration::index))
                 .orElse(known);
     }
 
-    private static ClusterView of(ClusterConfiguration configuration, List<Answer> first, List<Answer> second) {
+    private static ClusterView of(ClusterConfiguration configuration, List<Response> first, List<Response> second) {
         Map<NodeId, NodeReport> reports = new TreeMap<>();
         Map<NodeId, String> silent = new TreeMap<>();
-        for (List<Answer> answers : List.of(first, second)) {
-            for (Answer answer : answers) {
-                answer.report.ifPresentOrElse(
-                        report -> reports.put(answer.id, report), () -> silent.put(answer.id, answer.silentBecause));
+        for (List<Response> responses : List.of(first, second)) {
+            for (Response response : responses) {
+                response.report.ifPresentOrElse(
+                        report -> reports.put(response.id, report), () -> silent.put(response.id, response.silentBecause));
             }
         }
         return new ClusterView(configuration, reports, silent);

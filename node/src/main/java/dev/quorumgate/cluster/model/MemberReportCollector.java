@@ -30,7 +30,7 @@ public final class MemberReportCollector {
 
     private CompletableFuture<NodeReport> ask(Member member, Duration timeout) {
         Throwable before = silent.get(member.id());
-        CompletableFuture<NodeReport> answer = asking.ask(member, timeout).whenComplete((report, failure) -> {
+        CompletableFuture<NodeReport> response = asking.ask(member, timeout).whenComplete((report, failure) -> {
             if (failure == null) {
                 silent.remove(member.id());
             } else {
@@ -38,8 +38,8 @@ public final class MemberReportCollector {
             }
         });
         return before == null
-                ? answer
-                : answer.copy()
+                ? response
+                : response.copy()
                         .orTimeout(SILENT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .exceptionallyCompose(any -> CompletableFuture.failedFuture(before));
     }

@@ -82,15 +82,15 @@ public final class BootstrapHandshake {
      * @throws IOException if it had another data folder before: it has lost that one, and must not be mistaken for the old
      *     member
      */
-    synchronized void remember(GreetReply answer) throws IOException {
-        String known = own.knownMembers().get(answer.getNodeId());
-        if (known != null && !known.equals(answer.getIncarnation())) {
-            throw new IOException("member '" + answer.getNodeId() + "' has a different data directory ("
-                    + answer.getIncarnation() + ") than the one this node has recorded for it (" + known
+    synchronized void remember(GreetReply response) throws IOException {
+        String known = own.knownMembers().get(response.getNodeId());
+        if (known != null && !known.equals(response.getIncarnation())) {
+            throw new IOException("member '" + response.getNodeId() + "' has a different data directory ("
+                    + response.getIncarnation() + ") than the one this node has recorded for it (" + known
                     + "): it has lost its data. Put its old data directory back, or replace it: quorumgate member replace "
-                    + answer.getNodeId());
+                    + response.getNodeId());
         }
-        own.rememberMember(answer.getNodeId(), answer.getIncarnation());
+        own.rememberMember(response.getNodeId(), response.getIncarnation());
     }
 
     GreetRequest request() {

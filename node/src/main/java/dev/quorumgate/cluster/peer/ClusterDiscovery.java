@@ -43,13 +43,13 @@ public final class ClusterDiscovery {
             for (int i = 0; i < others.size(); i++) {
                 String who = others.get(i).name() + " at " + others.get(i).adminAddress();
                 try {
-                    GreetReply answer = asked.get(i).get();
-                    boolean isWelcome = answer.getVerdict() == GreetReply.Verdict.WELCOME;
-                    if (!isWelcome && answer.getStage() != GreetReply.Stage.BEGINNING) {
+                    GreetReply response = asked.get(i).get();
+                    boolean isWelcome = response.getVerdict() == GreetReply.Verdict.WELCOME;
+                    if (!isWelcome && response.getStage() != GreetReply.Stage.BEGINNING) {
                         return true;
                     }
                     if (!isWelcome && needsWelcome) {
-                        awaited.add(who + " (" + disagreement(answer) + ")");
+                        awaited.add(who + " (" + disagreement(response) + ")");
                     }
                 } catch (ExecutionException e) {
                     awaited.add(who + " (" + CallFailure.explain(e) + ")");
@@ -67,16 +67,16 @@ public final class ClusterDiscovery {
         }
     }
 
-    private static String disagreement(GreetReply answer) {
-        return switch (answer.getVerdict()) {
+    private static String disagreement(GreetReply response) {
+        return switch (response.getVerdict()) {
             case OTHER_INCARNATION ->
                 "it has recorded a different data directory for this node; if this cluster has never worked, empty all data directories";
             case OTHER_NODE -> "it has the same name as this node";
             default ->
-                answer.getInitialMembers().isEmpty()
+                response.getInitialMembers().isEmpty()
                         ? "it is waiting to join a cluster"
                         : "it has a different --backup.restore-from, or a different member list: "
-                                + answer.getInitialMembers()
+                                + response.getInitialMembers()
                                 + "; a node that has restored a wrong file needs an empty data directory";
         };
     }

@@ -57,9 +57,9 @@ public final class InitialBootstrap {
         String reported = "";
         while (!handshake.identity().founded()) {
             Map<Member, String> silent = new LinkedHashMap<>();
-            Map<String, GreetReply> answers = askAll(others(), silent::put);
-            if (answers.size() == others().size()) {
-                handshake.begin(clusterId(answers));
+            Map<String, GreetReply> responses = askAll(others(), silent::put);
+            if (responses.size() == others().size()) {
+                handshake.begin(clusterId(responses));
                 return;
             }
             String waiting = silent.keySet().stream()
@@ -114,26 +114,26 @@ public final class InitialBootstrap {
     private RejoinCheck returnCheck() {
         return new RejoinCheck(
                 handshake.identity(),
-                member -> client.greet(member.adminAddress(), handshake.request(), RejoinCheck.FIRST_ANSWER));
+                member -> client.greet(member.adminAddress(), handshake.request(), RejoinCheck.FIRST_RESPONSE));
     }
 
-    private String clusterId(Map<String, GreetReply> answers) {
+    private String clusterId(Map<String, GreetReply> responses) {
         DataDirectory.Identity self = handshake.identity();
         if (self.origin() == DataDirectory.Identity.Origin.RESTORED) {
             return self.clusterId(); // it is in the snapshot, and 'backup restore' printed it
         }
-        Optional<GreetReply> member = answers.values().stream()
-                .filter(answer ->
-                        answer.getStage() == GreetReply.Stage.MEMBER || answer.getStage() == GreetReply.Stage.CONFIRMED)
+        Optional<GreetReply> member = responses.values().stream()
+                .filter(response ->
+                        response.getStage() == GreetReply.Stage.MEMBER || response.getStage() == GreetReply.Stage.CONFIRMED)
                 .findFirst();
         if (member.isPresent()) {
             return member.get().getClusterId(); // the cluster is running already
         }
-        if (answers.values().stream().anyMatch(answer -> answer.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
+        if (responses.values().stream().anyMatch(response -> response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
             return self.greetingId(); // one of the members has an older version, which knows no other id
         }
         SortedMap<String, String> folders = new TreeMap<>(Map.of(self.node(), self.incarnation()));
-        answers.forEach((name, answer) -> folders.put(name, answer.getIncarnation()));
+        responses.forEach((name, response) -> folders.put(name, response.getIncarnation()));
         return BootstrapIds.ofFolders(self.initialMembers(), folders);
     }
 
@@ -144,54 +144,54 @@ public final class InitialBootstrap {
         for (Member member : members) {
             asked.put(member, client.greet(member.adminAddress(), handshake.request(), ASK_TIMEOUT));
         }
-        Map<String, GreetReply> answers = new TreeMap<>();
+        Map<String, GreetReply> responses = new TreeMap<>();
         for (Map.Entry<Member, CompletableFuture<GreetReply>> each : asked.entrySet()) {
             try {
-                GreetReply answer = each.getValue().get();
+                GreetReply response = each.getValue().get();
                 if (handshake.identity().founded()) {
-                    returnCheck().refuseIfContradicted(each.getKey(), answer);
+                    returnCheck().refuseIfContradicted(each.getKey(), response);
                 }
-                if (isOlderVersionInThisCluster(answer)) {
+                if (isOlderVersionInThisCluster(response)) {
                     continue; // it is asked again, and answers after its upgrade
                 }
-                refuseIfUnwelcome(each.getKey(), answer);
-                handshake.remember(answer);
-                answers.put(each.getKey().name(), answer);
+                refuseIfUnwelcome(each.getKey(), response);
+                handshake.remember(response);
+                responses.put(each.getKey().name(), response);
             } catch (ExecutionException e) {
                 silent.accept(each.getKey(), CallFailure.explain(e));
             }
         }
-        return answers;
+        return responses;
     }
 
     /** After a downgrade, a node expects the id of the cluster in a greeting. */
-    private boolean isOlderVersionInThisCluster(GreetReply answer) {
+    private boolean isOlderVersionInThisCluster(GreetReply response) {
         return handshake.identity().founded()
-                && answer.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED
-                && answer.getVerdict() == GreetReply.Verdict.OTHER_MEMBERS
-                && answer.getInitialMembers().equals(members.canonical());
+                && response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED
+                && response.getVerdict() == GreetReply.Verdict.OTHER_MEMBERS
+                && response.getInitialMembers().equals(members.canonical());
     }
 
-    private void refuseIfUnwelcome(Member asked, GreetReply answer) throws IOException {
+    private void refuseIfUnwelcome(Member asked, GreetReply response) throws IOException {
         String self = handshake.identity().node();
-        switch (answer.getVerdict()) {
+        switch (response.getVerdict()) {
             case WELCOME -> {
-                if (!answer.getNodeId().equals(asked.name())) {
+                if (!response.getNodeId().equals(asked.name())) {
                     throw new IOException("member '" + asked.name() + "' is configured at " + asked.adminAddress()
-                            + ", but '" + answer.getNodeId() + "' responds there; correct --cluster.initial-members");
+                            + ", but '" + response.getNodeId() + "' responds there; correct --cluster.initial-members");
                 }
             }
-            case OTHER_MEMBERS -> throw new IOException(otherCluster(asked, answer));
+            case OTHER_MEMBERS -> throw new IOException(otherCluster(asked, response));
             case OTHER_NODE ->
                 throw new IOException("the node at " + asked.adminAddress() + " is also named '" + self
                         + "'; each member needs its own --cluster.node-id and address");
             case OTHER_INCARNATION ->
                 throw new IOException(
-                        (answer.getIncarnation().isEmpty()
+                        (response.getIncarnation().isEmpty()
                                         ? "'" + asked.name() + "' at " + asked.adminAddress()
                                                 + " belongs to a cluster that was bootstrapped without this data directory"
                                         : "member '" + self + "' is known to '" + asked.name()
-                                                + "' with a different data directory (" + answer.getIncarnation() + ")")
+                                                + "' with a different data directory (" + response.getIncarnation() + ")")
                                 + ". A member that lost its data must not vote again under its old name. Put the old data directory back, or replace the member: "
                                 + RejoinInstructions.steps(self, asked.adminAddress())
                                 + ". If that is the address of another cluster, correct --cluster.initial-members. If this cluster has never worked, empty the data directories of all members");
@@ -206,14 +206,14 @@ public final class InitialBootstrap {
     }
 
     /** The lists distinguish clusters, unless one was restored from a backup of the other. */
-    private String otherCluster(Member asked, GreetReply answer) {
-        String there = "'" + answer.getNodeId() + "' at " + asked.adminAddress();
-        if (answer.getInitialMembers().equals(members.canonical())) {
+    private String otherCluster(Member asked, GreetReply response) {
+        String there = "'" + response.getNodeId() + "' at " + asked.adminAddress();
+        if (response.getInitialMembers().equals(members.canonical())) {
             return there
                     + " belongs to another cluster with the same members: the data directory of one of the two nodes was created from a backup or by 'recover apply', and the other was not, or was created from a different file. Restore the same file for all members, or set --backup.restore-from on all of them";
         }
         return "member lists differ: this node has '" + members.canonical() + "', " + there + " has '"
-                + answer.getInitialMembers()
+                + response.getInitialMembers()
                 + "'; start all members with the same --cluster.initial-members. If that node is in a running cluster that this one should join, add --cluster.join="
                 + asked.adminAddress() + " to the flags of this node";
     }

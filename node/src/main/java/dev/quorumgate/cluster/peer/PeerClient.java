@@ -81,8 +81,8 @@ public final class PeerClient implements PeerLink {
                 CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
                 reply);
         CompletableFuture<ProposeResult> result =
-                reply.handle((answer, failure) -> answer == null ? failed(member, failure) : result(answer));
-        Futures.whenDone(result, (answer, failure) -> {
+                reply.handle((response, failure) -> response == null ? failed(member, failure) : result(response));
+        Futures.whenDone(result, (response, failure) -> {
             // In any case, the batch must not arrive later.
             if (reply.cancel(false) || reply.isCompletedExceptionally()) {
                 channels.dropWrites(member.adminAddress());
@@ -172,15 +172,15 @@ public final class PeerClient implements PeerLink {
                 .setLeaderTerm(term)
                 .setLeaderless(leaderless.map(NodeId::toString).orElse(""));
         // Without this, a call to a node that has just been restarted would fail at once with the old connection.
-        CompletableFuture<NodeReport> answer = report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
+        CompletableFuture<NodeReport> response = report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
         // The name may have moved, even if another node answers at the old address.
         Futures.whenDone(
-                answer,
+                response,
                 (report, failure) -> Stream.of(asked.adminAddress(), asked.raftAddress())
                         .map(DnsCache::of)
                         .filter(host -> failure != null || host.lastGood().isEmpty())
                         .forEach(DnsCache::refresh));
-        return answer;
+        return response;
     }
 
     /** Sends a member the reason for which this node exits. */
@@ -253,7 +253,7 @@ public final class PeerClient implements PeerLink {
         CompletableFuture<A> reply = new CompletableFuture<>();
         CallOptions options = more.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         call(channels.to(address), method, request, options, reply);
-        Futures.whenDone(reply, (answer, failure) -> {
+        Futures.whenDone(reply, (response, failure) -> {
             // on a slow network a short call may just take longer, and a new connection even more
             if (failure != null
                     && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
@@ -291,7 +291,7 @@ public final class PeerClient implements PeerLink {
                 }
             }
         });
-        Futures.whenDone(reply, (answer, failure) -> {
+        Futures.whenDone(reply, (response, failure) -> {
             if (reply.isCancelled()) {
                 call.cancel("the caller canceled the request", failure);
             }

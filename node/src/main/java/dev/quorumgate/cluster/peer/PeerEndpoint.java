@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase implements Closeable {
     private static final int PROPOSING_THREADS = 4;
     private static final long TIMEOUT_MILLIS_MAX = 60_000;
-    private static final long ANSWER_MILLIS = 100;
+    private static final long RESPONSE_MILLIS = 100;
     private static final int DIGESTS_AT_A_TIME = 4;
 
     private final Supplier<String> clusterId;
@@ -245,7 +245,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
     /** Slightly less time than the caller has. */
     private static Duration timeout() {
         Deadline deadline = Context.current().getDeadline();
-        long millis = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS) - ANSWER_MILLIS;
+        long millis = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS) - RESPONSE_MILLIS;
         return Duration.ofMillis(Math.max(0, Math.min(millis, TIMEOUT_MILLIS_MAX)));
     }
 

@@ -27,9 +27,9 @@ import java.util.function.Function;
  */
 final class RejoinCheck {
     /** A machine that is switched off does not refuse connections, and costs all of this time if no other member answers. */
-    static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+    static final Duration FIRST_RESPONSE = Duration.ofSeconds(3);
 
-    private static final Duration FURTHER_ANSWERS = Duration.ofMillis(300);
+    private static final Duration FURTHER_RESPONSES = Duration.ofMillis(300);
 
     private final DataDirectory.Identity self;
     private final Function<Member, CompletableFuture<GreetReply>> greeting;
@@ -48,9 +48,9 @@ final class RejoinCheck {
         others.forEach(member -> asked.put(member, greeting.apply(member)));
         awaitAnswers(List.copyOf(asked.values()));
         for (Map.Entry<Member, CompletableFuture<GreetReply>> each : asked.entrySet()) {
-            Optional<GreetReply> answer = answerOf(each.getValue());
-            if (answer.isPresent()) {
-                refuseIfContradicted(each.getKey(), answer.get());
+            Optional<GreetReply> response = answerOf(each.getValue());
+            if (response.isPresent()) {
+                refuseIfContradicted(each.getKey(), response.get());
             }
         }
     }
@@ -59,15 +59,15 @@ final class RejoinCheck {
         CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
         CompletableFuture<Boolean> first = new CompletableFuture<>();
         for (CompletableFuture<GreetReply> each : asked) {
-            Futures.whenDone(each, (answer, failure) -> {
-                if (answer != null) {
+            Futures.whenDone(each, (response, failure) -> {
+                if (response != null) {
                     first.complete(true);
                 }
             });
         }
         Futures.whenDone(all, (done, failure) -> first.complete(false));
-        await(first, FIRST_ANSWER);
-        await(all, FURTHER_ANSWERS);
+        await(first, FIRST_RESPONSE);
+        await(all, FURTHER_RESPONSES);
     }
 
     private static void await(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
@@ -83,19 +83,19 @@ final class RejoinCheck {
     }
 
     /** @throws IOException if {@code other} takes part in a cluster that this data folder does not belong to */
-    void refuseIfContradicted(Member other, GreetReply answer) throws IOException {
-        boolean isConfirmed = answer.getStage() == GreetReply.Stage.CONFIRMED;
+    void refuseIfContradicted(Member other, GreetReply response) throws IOException {
+        boolean isConfirmed = response.getStage() == GreetReply.Stage.CONFIRMED;
         // an older version does not report it; its cluster has the id of the greetings
-        String cluster = answer.getClusterId().isEmpty() ? self.greetingId() : answer.getClusterId();
+        String cluster = response.getClusterId().isEmpty() ? self.greetingId() : response.getClusterId();
         boolean isSameId = cluster.equals(self.clusterId());
-        boolean knowsAnotherFolder = answer.getVerdict() == GreetReply.Verdict.OTHER_INCARNATION
-                && !answer.getIncarnation().isEmpty();
+        boolean knowsAnotherFolder = response.getVerdict() == GreetReply.Verdict.OTHER_INCARNATION
+                && !response.getIncarnation().isEmpty();
         if (knowsAnotherFolder && (isSameId || isConfirmed)) {
             throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " knows member '" + self.node()
-                    + "' by a different data directory (" + answer.getIncarnation() + ") than this one ("
+                    + "' by a different data directory (" + response.getIncarnation() + ") than this one ("
                     + self.incarnation() + "), which " + remedy(other));
         }
-        boolean isOfTheSameMembers = answer.getInitialMembers().equals(self.initialMembers());
+        boolean isOfTheSameMembers = response.getInitialMembers().equals(self.initialMembers());
         if (isConfirmed && !isSameId && isOfTheSameMembers) {
             throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " belongs to cluster " + cluster
                     + ", and this data directory to cluster " + self.clusterId() + " with the same members: it "

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
  * The voters of a cluster that are still running. A new cluster next to a running one would accept pushes that the other one
  * never receives.
  *
- * @param answers one answer for each voter
+ * @param responses one answer for each voter
  * @param leader the leader that a majority has just confirmed; empty if there is none
  */
-public record RunningVoters(List<Answer> answers, String leader) {
+public record RunningVoters(List<Response> responses, String leader) {
     public RunningVoters {
-        answers = List.copyOf(answers);
+        responses = List.copyOf(responses);
     }
 
     /** The reaction of a voter. */
@@ -34,7 +34,7 @@ public record RunningVoters(List<Answer> answers, String leader) {
      *
      * @param detail why there is no answer; empty if there is one
      */
-    public record Answer(Member voter, Kind kind, String detail) {
+    public record Response(Member voter, Kind kind, String detail) {
         /** Returns a text for people. */
         public String text() {
             return switch (kind) {
@@ -47,9 +47,9 @@ public record RunningVoters(List<Answer> answers, String leader) {
 
     /** Returns the voters that are running. */
     public List<Member> answering() {
-        return answers.stream()
-                .filter(answer -> answer.kind() == Kind.ANSWERS)
-                .map(Answer::voter)
+        return responses.stream()
+                .filter(response -> response.kind() == Kind.ANSWERS)
+                .map(Response::voter)
                 .toList();
     }
 
@@ -64,9 +64,9 @@ public record RunningVoters(List<Answer> answers, String leader) {
                     + (leader.isEmpty() ? "" : "; a majority follows " + leader)
                     + ". Start the node that owns this directory again, or replace it: quorumgate member replace");
         }
-        Set<NodeId> listening = ids(answers.stream()
-                .filter(answer -> answer.kind() != Kind.SILENT)
-                .map(Answer::voter)
+        Set<NodeId> listening = ids(responses.stream()
+                .filter(response -> response.kind() != Kind.SILENT)
+                .map(Response::voter)
                 .toList());
         if (plan.isMajority(listening)) {
             return Optional.of("the cluster may be running: " + reasons()
@@ -81,9 +81,9 @@ public record RunningVoters(List<Answer> answers, String leader) {
     }
 
     private String reasons() {
-        return answers.stream()
-                .filter(answer -> answer.kind() != Kind.SILENT)
-                .map(answer -> answer.voter().name() + " " + answer.text())
+        return responses.stream()
+                .filter(response -> response.kind() != Kind.SILENT)
+                .map(response -> response.voter().name() + " " + response.text())
                 .collect(Collectors.joining("; "));
     }
 

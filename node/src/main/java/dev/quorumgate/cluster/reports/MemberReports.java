@@ -20,13 +20,13 @@ public final class MemberReports {
     private final Map<NodeId, Row> rows = new TreeMap<>();
 
     private final class Row {
-        Optional<MemberStatus.Answer> last = Optional.empty();
+        Optional<MemberStatus.Response> last = Optional.empty();
         Optional<String> exitReason = Optional.empty();
         Optional<Long> silentSinceNanos = Optional.empty();
         long steadySinceNanos = now();
         OptionalLong unansweredNanos = OptionalLong.empty();
         OptionalLong leaderlessNanos = OptionalLong.empty();
-        boolean answers;
+        boolean responses;
     }
 
     /** @param nanos a monotonic clock */
@@ -34,24 +34,24 @@ public final class MemberReports {
         this.nanos = nanos;
     }
 
-    public synchronized void answered(NodeId member, MemberStatus.Answer answer) {
+    public synchronized void answered(NodeId member, MemberStatus.Response response) {
         Row row = row(member);
-        if (!row.answers) {
+        if (!row.responses) {
             row.exitReason = Optional.empty();
         }
-        row.answers = true;
+        row.responses = true;
         // Responses can overtake each other.
         row.last = row.last
-                .filter(last -> last.askedNanos() - answer.askedNanos() > 0)
-                .or(() -> Optional.of(answer));
-        if (answer.report().isRunning() || row.silentSinceNanos.isEmpty()) {
-            row.silentSinceNanos = Optional.of(answer.answeredNanos());
+                .filter(last -> last.askedNanos() - response.askedNanos() > 0)
+                .or(() -> Optional.of(response));
+        if (response.report().isRunning() || row.silentSinceNanos.isEmpty()) {
+            row.silentSinceNanos = Optional.of(response.answeredNanos());
         }
     }
 
     public synchronized void failed(NodeId member, long askedNanos) {
         Row row = row(member);
-        row.answers = false;
+        row.responses = false;
         row.unansweredNanos = OptionalLong.of(askedNanos);
         row.steadySinceNanos = now();
         row.silentSinceNanos = Optional.of(row.silentSinceNanos.orElse(now()));
@@ -98,7 +98,7 @@ public final class MemberReports {
                 row.last,
                 row.unansweredNanos,
                 row.steadySinceNanos,
-                row.answers,
+                row.responses,
                 row.silentSinceNanos.map(since -> Duration.ofNanos(now - since)),
                 row.leaderlessNanos.stream().anyMatch(at -> now - at <= MemberStatus.RECENT.toNanos()));
     }

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  *
  * @param unansweredNanos when the last failed request was sent
  * @param steadySinceNanos when a request last failed, or else when the row was created
- * @param answers whether the latest request succeeded, which shows a working link
+ * @param responses whether the latest request succeeded, which shows a working link
  * @param silence the time since it last reported that Raft was running, or else since the first request ended; empty before that
  * @param isLeaderless whether it has recently polled this node without knowing a leader
  */
@@ -20,24 +20,24 @@ public record MemberStatus(
         Member member,
         boolean isVoter,
         long nowNanos,
-        Optional<Answer> last,
+        Optional<Response> last,
         OptionalLong unansweredNanos,
         long steadySinceNanos,
-        boolean answers,
+        boolean responses,
         Optional<Duration> silence,
         boolean isLeaderless) {
     /** Members poll each other once a second, and a single late response does not matter. */
     public static final Duration RECENT = Duration.ofSeconds(3);
 
-    public record Answer(NodeReport report, Instant askedAt, long askedNanos, long answeredNanos) {
+    public record Response(NodeReport report, Instant askedAt, long askedNanos, long answeredNanos) {
         public Duration roundTrip() {
             return Duration.ofNanos(answeredNanos - askedNanos);
         }
     }
 
     public Optional<NodeReport> within(Duration age) {
-        return last.filter(answer -> nowNanos - answer.answeredNanos <= age.toNanos())
-                .map(Answer::report);
+        return last.filter(response -> nowNanos - response.answeredNanos <= age.toNanos())
+                .map(Response::report);
     }
 
     public Optional<NodeReport> recent() {
@@ -46,7 +46,7 @@ public record MemberStatus(
 
     /** The last report, unless it was requested before the given time. */
     public Optional<NodeReport> askedSince(long nanos) {
-        return last.filter(answer -> answer.askedNanos - nanos >= 0).map(Answer::report);
+        return last.filter(response -> response.askedNanos - nanos >= 0).map(Response::report);
     }
 
     public boolean hasFailedSince(long nanos) {

@@ -19,7 +19,7 @@ public final class ReportPoller {
 
     public interface Listener {
         /** Runs before each poll and after each result. Returns whether this node leads and refuses pushes. */
-        boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Answer> fresh);
+        boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> fresh);
     }
 
     private final ClusterPeers peers;
@@ -43,7 +43,7 @@ public final class ReportPoller {
         thread.execute(() -> update(true, Optional.empty()));
     }
 
-    private void update(boolean isPollDue, Optional<MemberStatus.Answer> fresh) {
+    private void update(boolean isPollDue, Optional<MemberStatus.Response> fresh) {
         LocalState local = peers.local();
         reports.keepOnly(local.members());
         List<MemberStatus> others = reports.snapshot(local.members(), local.self());
@@ -60,12 +60,12 @@ public final class ReportPoller {
         Instant askedAt = clock.instant();
         long askedNanos = reports.now();
         Futures.whenDone(peers.ask(member, refusesPushes && term > 0, term, TIMEOUT), (report, failure) -> {
-            Optional<MemberStatus.Answer> answer = Optional.ofNullable(report)
-                    .map(each -> new MemberStatus.Answer(each, askedAt, askedNanos, reports.now()));
+            Optional<MemberStatus.Response> response = Optional.ofNullable(report)
+                    .map(each -> new MemberStatus.Response(each, askedAt, askedNanos, reports.now()));
             // Recorded on this thread, because the poller's own may be waiting for Ratis.
-            answer.ifPresentOrElse(
+            response.ifPresentOrElse(
                     each -> reports.answered(member.id(), each), () -> reports.failed(member.id(), askedNanos));
-            thread.execute(() -> update(false, answer));
+            thread.execute(() -> update(false, response));
         });
     }
 }

@@ -32,7 +32,7 @@ public final class FlowControlledStream<A> {
     }
 
     /** Waits until the receiver can take another response. */
-    public void send(A answer) throws InterruptedException {
+    public void send(A response) throws InterruptedException {
         synchronized (changes) {
             while (!receiver.isReady()) {
                 if (isAbandoned()) {
@@ -41,7 +41,7 @@ public final class FlowControlledStream<A> {
                 changes.wait(CHECK_MILLIS);
             }
         }
-        receiver.onNext(answer);
+        receiver.onNext(response);
     }
 
     /** Whether the caller has cancelled or its deadline has passed. */

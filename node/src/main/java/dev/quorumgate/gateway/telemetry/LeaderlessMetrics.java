@@ -44,6 +44,6 @@ final class LeaderlessMetrics {
     }
 
     private static boolean isReachable(MemberStatus member) {
-        return member.answers() && member.isRunning();
+        return member.responses() && member.isRunning();
     }
 }

@@ -5,7 +5,7 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.push.HintHeader;
-import dev.quorumgate.http.server.OtlpAnswer;
+import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
@@ -22,7 +22,7 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
 
     public void metrics(Context ctx) {
         Client client = Requests.client(ctx);
-        Optional<OtlpEncoding> encoding = OtlpAnswer.encodingOf(ctx);
+        Optional<OtlpEncoding> encoding = OtlpResponse.encodingOf(ctx);
         RawBody body = bodies.of(ctx);
         if (encoding.isEmpty() || !COMPRESSIONS.contains(body.encoding().toLowerCase(Locale.ROOT))) {
             throw receiver.service()
@@ -36,7 +36,7 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
         }
         ctx.future(() -> receiver.export(client, encoding.get(), body).thenAccept(result -> {
             HintHeader.add(ctx, result.warnings());
-            OtlpAnswer.send(ctx, 200, OtlpReceiver.response(result));
+            OtlpResponse.send(ctx, 200, OtlpReceiver.response(result));
         }));
     }
 

@@ -54,7 +54,7 @@ final class ListPages {
         try {
             page.send(ctx, frame, data);
         } catch (InvalidParameterException | SelectorTooExpensiveException e) {
-            PageAnswer.send(ctx, 400, Pages.invalid(frame, search(ctx), String.valueOf(e.getMessage())));
+            PageResponse.send(ctx, 400, Pages.invalid(frame, search(ctx), String.valueOf(e.getMessage())));
         }
     }
 
@@ -70,8 +70,8 @@ final class ListPages {
         JobQuery query = JobQuery.of(parameters(ctx, "state", "sort", "order", "offset"));
         JobList found = JobList.of(data.judge(), JobSearch.names(SearchQuery.of(search(ctx)), data.judge()), query.order());
         JobsPage page = JobsPage.of(found, search(ctx), query, data);
-        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page))) {
-            PageAnswer.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
+        if (!PageResponse.isKnown(ctx, frame, data, List.of(page))) {
+            PageResponse.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
         }
     }
 
@@ -79,9 +79,9 @@ final class ListPages {
         String name = parameter(ctx, "name", "");
         Optional<JobPage> page = JobPage.of(name, parameter(ctx, "check", ""), offset(ctx), data, frame, names);
         if (page.isEmpty()) {
-            PageAnswer.send(ctx, 404, Pages.noJob(frame, name));
-        } else if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.get()))) {
-            PageAnswer.send(ctx, 200, Pages.job(frame, page.get()));
+            PageResponse.send(ctx, 404, Pages.noJob(frame, name));
+        } else if (!PageResponse.isKnown(ctx, frame, data, List.of(page.get()))) {
+            PageResponse.send(ctx, 200, Pages.job(frame, page.get()));
         }
     }
 
@@ -91,8 +91,8 @@ final class ListPages {
         GroupFilter filter =
                 new GroupFilter(search(ctx), parameters(ctx, "failing").isOn("failing"), query.order());
         GroupsPage page = GroupsPage.of(filter, query, data, web.adminApi(), frame.user(), names);
-        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.jobs(), page.failing()))) {
-            PageAnswer.send(ctx, 200, Pages.groups(frame, page, web.telemetryPath()));
+        if (!PageResponse.isKnown(ctx, frame, data, List.of(page.jobs(), page.failing()))) {
+            PageResponse.send(ctx, 200, Pages.groups(frame, page, web.telemetryPath()));
         }
     }
 
@@ -104,8 +104,8 @@ final class ListPages {
                 SearchQuery.of(search).refusedPushes(data.refused()),
                 offset(ctx),
                 data.members().silentNames());
-        if (!PageAnswer.isKnown(ctx, frame, data, List.of())) {
-            PageAnswer.send(ctx, 200, Pages.refused(frame, page));
+        if (!PageResponse.isKnown(ctx, frame, data, List.of())) {
+            PageResponse.send(ctx, 200, Pages.refused(frame, page));
         }
     }
 
@@ -114,14 +114,14 @@ final class ListPages {
         String search = search(ctx);
         TrashQuery query = new TrashQuery(SearchQuery.of(search), OptionalLong.empty(), OptionalLong.empty());
         TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(ctx), frame::mayDelete);
-        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.groups(), page.series()))) {
-            PageAnswer.send(ctx, 200, Pages.trash(frame, page));
+        if (!PageResponse.isKnown(ctx, frame, data, List.of(page.groups(), page.series()))) {
+            PageResponse.send(ctx, 200, Pages.trash(frame, page));
         }
     }
 
     void rules(Context ctx, PageLayout frame, PageData data) throws IOException, SelectorTooExpensiveException {
-        if (!PageAnswer.isKnown(ctx, frame, data, List.of())) {
-            PageAnswer.send(ctx, 200, Pages.rules(frame, RulesPage.of(data.groups(), frame.user())));
+        if (!PageResponse.isKnown(ctx, frame, data, List.of())) {
+            PageResponse.send(ctx, 200, Pages.rules(frame, RulesPage.of(data.groups(), frame.user())));
         }
     }
 

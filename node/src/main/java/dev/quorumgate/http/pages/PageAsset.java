@@ -60,7 +60,7 @@ public final class PageAsset implements Handler {
         if (tag.equals(ctx.header("If-None-Match"))) {
             PlainResponse.empty(ctx, 304);
         } else {
-            PageAnswer.sendCompressed(ctx, 200, type, content);
+            PageResponse.sendCompressed(ctx, 200, type, content);
         }
     }
 

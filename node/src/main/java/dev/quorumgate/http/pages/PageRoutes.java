@@ -118,15 +118,15 @@ public final class PageRoutes {
             PageLayout frame = views.frame(ctx, PageLayout.Tab.GROUPS, seen);
             Optional<Group> group = key.flatMap(it -> GroupsV2.find(seen.groups(), it));
             if (group.isEmpty()) {
-                PageAnswer.send(ctx, 404, Pages.failure(frame, "No such group", missing(key)));
-            } else if (!PageAnswer.isKnown(
+                PageResponse.send(ctx, 404, Pages.failure(frame, "No such group", missing(key)));
+            } else if (!PageResponse.isKnown(
                     ctx,
                     frame,
                     seen.data(),
                     List.of(
                             seen.data().judge().faultOf(group.get()),
                             seen.data().judge().missedRunOf(group.get())))) {
-                PageAnswer.send(ctx, 200, Pages.group(frame, seen.data(), group.get(), names));
+                PageResponse.send(ctx, 200, Pages.group(frame, seen.data(), group.get(), names));
             }
         });
     }
@@ -164,7 +164,7 @@ public final class PageRoutes {
         PageLayout frame =
                 views.frame(ctx, PageLayout.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
         ClusterPage page = ClusterPage.of(cluster.id().get(), own, view, seen.isCurrent());
-        PageAnswer.send(ctx, 200, Pages.cluster(frame, page));
+        PageResponse.send(ctx, 200, Pages.cluster(frame, page));
     }
 
     public void status(Context ctx) {
@@ -178,7 +178,7 @@ public final class PageRoutes {
                     cluster.report().get(),
                     cluster.statistics().get(),
                     web.telemetryPath());
-            PageAnswer.send(ctx, 200, Pages.status(views.frame(ctx, PageLayout.Tab.STATUS, seen), page));
+            PageResponse.send(ctx, 200, Pages.status(views.frame(ctx, PageLayout.Tab.STATUS, seen), page));
         });
     }
 
@@ -188,9 +188,9 @@ public final class PageRoutes {
             PageLayout frame = views.frame(ctx, PageLayout.Tab.DOCS, seen);
             Optional<ManualPage> page = ManualPage.of(name);
             if (page.isPresent()) {
-                PageAnswer.send(ctx, 200, Pages.manual(frame, page.get()));
+                PageResponse.send(ctx, 200, Pages.manual(frame, page.get()));
             } else {
-                PageAnswer.send(
+                PageResponse.send(
                         ctx,
                         404,
                         Pages.failure(frame, "No such page", "The documentation has no page with this name."));

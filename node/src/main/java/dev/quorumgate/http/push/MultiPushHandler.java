@@ -8,7 +8,7 @@ import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.json.PushReport;
 import dev.quorumgate.http.json.PushRequest;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestBodies;
@@ -49,7 +49,7 @@ public final class MultiPushHandler implements Handler {
     private void answer(Context ctx, PushResult result) {
         if (result instanceof PushResult.Accepted accepted) {
             HintHeader.add(ctx, accepted.keys().get(0), accepted.hint());
-            JsonAnswer.send(
+            JsonResponse.send(
                     ctx, PushReport.stored(accepted.keys(), service.settings().names()));
         } else if (result instanceof PushResult.Refused refused) {
             throw refused.refusal();
@@ -60,7 +60,7 @@ public final class MultiPushHandler implements Handler {
         return service.prepareAll(client, bodies.of(ctx), PushRequest::parse)
                 .thenCompose(pushes -> reads.answerFromAll(ctx, (groups, out) -> {
                     DryRun run = service.dryRunAll(client, groups, pushes);
-                    JsonAnswer.stream(
+                    JsonResponse.stream(
                             ctx, PushReport.tried(run, service.settings().names()), out);
                 }));
     }
@@ -74,6 +74,6 @@ public final class MultiPushHandler implements Handler {
         return Requests.header(ctx, Header.CONTENT_TYPE)
                 .split(";", 2)[0]
                 .strip()
-                .equalsIgnoreCase(JsonAnswer.JSON);
+                .equalsIgnoreCase(JsonResponse.JSON);
     }
 }

@@ -8,7 +8,7 @@ import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.http.server.PlainResponse;
-import dev.quorumgate.http.server.OtlpAnswer;
+import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -70,7 +70,7 @@ public final class PushHandler {
                 Requests.path(ctx),
                 GroupingKeyPath.PUSH_BASE,
                 service.settings().names());
-        if (key.labels().contains(OF_OTLP) && OtlpAnswer.encodingOf(ctx).isPresent()) {
+        if (key.labels().contains(OF_OTLP) && OtlpResponse.encodingOf(ctx).isPresent()) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
                     "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job");

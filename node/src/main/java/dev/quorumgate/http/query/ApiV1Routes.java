@@ -4,7 +4,7 @@ import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.MetricsV1;
 import dev.quorumgate.http.json.StatusV1;
 import dev.quorumgate.http.server.PlainResponse;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import io.javalin.http.Context;
 import java.time.ZoneId;
@@ -21,14 +21,14 @@ public final class ApiV1Routes {
 
     public void status(Context ctx) {
         allowAllOrigins(ctx);
-        JsonAnswer.send(
+        JsonResponse.send(
                 ctx, StatusV1.of(node.build(), node.flagsOfTheOriginal(), node.startedAt(), ZoneId.systemDefault()));
     }
 
     public void metrics(Context ctx) {
         allowAllOrigins(ctx);
         ctx.future(() -> reads.answer(
-                ctx, (groups, out) -> JsonAnswer.stream(ctx, MetricsV1.of(groups, ZoneId.systemDefault()), out)));
+                ctx, (groups, out) -> JsonResponse.stream(ctx, MetricsV1.of(groups, ZoneId.systemDefault()), out)));
     }
 
     public void options(Context ctx) {

@@ -11,7 +11,7 @@ import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.json.JsonDocument;
 import dev.quorumgate.http.push.GroupingKeyPath;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
@@ -49,7 +49,7 @@ public final class GroupRoutesV2 {
 
     public void list(Context ctx) throws InvalidParameterException {
         GroupQuery query = GroupQuery.of(QueryParameters.of(ctx, GroupQuery.parameters()));
-        ctx.future(() -> reads.answer(ctx, (groups, out) -> JsonAnswer.stream(ctx, list(groups, query), out)));
+        ctx.future(() -> reads.answer(ctx, (groups, out) -> JsonResponse.stream(ctx, list(groups, query), out)));
     }
 
     private JsonDocument list(StateView groups, GroupQuery query) {
@@ -71,7 +71,7 @@ public final class GroupRoutesV2 {
             if (group.isEmpty()) {
                 throw RequestException.noGroup(key);
             }
-            JsonAnswer.stream(ctx, GroupsV2.one(groups, group.get(), values, names), out);
+            JsonResponse.stream(ctx, GroupsV2.one(groups, group.get(), values, names), out);
         }));
     }
 
@@ -99,7 +99,7 @@ public final class GroupRoutesV2 {
         if (isDryRun) {
             ctx.future(() -> reads.answerFromAll(ctx, (view, out) -> {
                 DeletionService.Preview preview = deletions.previewGroups(client, view, request);
-                JsonAnswer.stream(ctx, GroupsV2.wouldDelete(view, preview.groups(), preview.isPartial(), names), out);
+                JsonResponse.stream(ctx, GroupsV2.wouldDelete(view, preview.groups(), preview.isPartial(), names), out);
             }));
         } else {
             ctx.future(() -> reads.change(ctx, view -> deletions.deleteGroups(client, view, request))
@@ -117,6 +117,6 @@ public final class GroupRoutesV2 {
     }
 
     private static void answer(Context ctx, Outcome.Accepted deleted) {
-        JsonAnswer.send(ctx, GroupsV2.deleted(deleted.deletedGroups(), Hint.NotRestorable.in(deleted)));
+        JsonResponse.send(ctx, GroupsV2.deleted(deleted.deletedGroups(), Hint.NotRestorable.in(deleted)));
     }
 }

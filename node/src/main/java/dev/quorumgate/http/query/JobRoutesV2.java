@@ -12,7 +12,7 @@ import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.http.json.JobsV2;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
@@ -48,7 +48,7 @@ public final class JobRoutesV2 {
                 .thenCompose(members -> reads.answer(ctx, (groups, out) -> {
                     JobEvaluator judge = new JobEvaluator(groups, Requests.permissions(ctx, groups), Instant.now());
                     JobList jobs = query.jobs(judge);
-                    JsonAnswer.stream(ctx, JobsV2.jobs(groups, members, query, judge, jobs), out);
+                    JsonResponse.stream(ctx, JobsV2.jobs(groups, members, query, judge, jobs), out);
                 })));
     }
 
@@ -63,11 +63,11 @@ public final class JobRoutesV2 {
         if (parameters.isOn("dry_run")) {
             ctx.future(() -> reads.answerFromAll(
                     ctx,
-                    (view, out) -> JsonAnswer.stream(
+                    (view, out) -> JsonResponse.stream(
                             ctx, JobsV2.wouldRetire(view, deletions.previewRetirement(client, view, request)), out)));
         } else {
             ctx.future(() -> reads.change(ctx, view -> deletions.retire(client, view, request, reader::linearizable))
-                    .thenAccept(done -> JsonAnswer.send(ctx, JobsV2.retired(done))));
+                    .thenAccept(done -> JsonResponse.send(ctx, JobsV2.retired(done))));
         }
     }
 
@@ -78,7 +78,7 @@ public final class JobRoutesV2 {
         AccessControl.refuse(client.denialForAny(Permission.SCRAPE));
         ctx.future(() -> survey.get()
                 .thenAcceptAsync(
-                        members -> JsonAnswer.send(ctx, JobsV2.refusedPushes(AccessControl.permitted(client, members), job)),
+                        members -> JsonResponse.send(ctx, JobsV2.refusedPushes(AccessControl.permitted(client, members), job)),
                         Requests.pool(ctx)));
     }
 }

@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.json.NodeV2;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.http.Context;
@@ -45,12 +45,12 @@ public final class NodeRoutesV2 {
         Optional<String> unready = readiness
                 .unreadyBecause()
                 .or(() -> known.filter(it -> it.leader().isEmpty()).map(it -> "this node has no known leader"));
-        JsonAnswer.send(ctx, NodeV2.cluster(nodeName, initialMembers, known, unready, readiness.unhealthyBecause()));
+        JsonResponse.send(ctx, NodeV2.cluster(nodeName, initialMembers, known, unready, readiness.unhealthyBecause()));
     }
 
     public void status(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
-        JsonAnswer.send(
+        JsonResponse.send(
                 ctx, NodeV2.status(info.build(), info.flags(), info.startedAt(), Instant.now(), reader.latest()));
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.query;
 
 import dev.quorumgate.http.server.PlainResponse;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.http.Context;
@@ -35,6 +35,6 @@ public final class OpenApi implements Handler {
     @Override
     public void handle(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
-        PlainResponse.bytes(ctx, 200, JsonAnswer.JSON, description);
+        PlainResponse.bytes(ctx, 200, JsonResponse.JSON, description);
     }
 }

@@ -6,7 +6,7 @@ import dev.quorumgate.gateway.query.SeriesQuery;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.http.json.SeriesV2;
 import dev.quorumgate.http.push.GroupingKeyPath;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
@@ -44,11 +44,11 @@ public final class SeriesRoutesV2 {
         if (parameters.isOn(DRY_RUN)) {
             ctx.future(() -> reads.answerFromAll(ctx, (view, out) -> {
                 SeriesQuery.Found found = deletions.previewSeries(client, view, query, expected);
-                JsonAnswer.stream(ctx, SeriesV2.wouldDelete(found), out);
+                JsonResponse.stream(ctx, SeriesV2.wouldDelete(found), out);
             }));
         } else {
             ctx.future(() -> reads.change(ctx, view -> deletions.deleteSeries(client, view, query, expected))
-                    .thenAccept(deleted -> JsonAnswer.send(ctx, SeriesV2.deleted(deleted))));
+                    .thenAccept(deleted -> JsonResponse.send(ctx, SeriesV2.deleted(deleted))));
         }
     }
 }

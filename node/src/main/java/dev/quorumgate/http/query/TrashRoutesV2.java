@@ -5,7 +5,7 @@ import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.http.json.TrashV2;
-import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
@@ -31,7 +31,7 @@ public final class TrashRoutesV2 {
         ctx.future(() -> reads.answer(
                 ctx,
                 (groups, out) ->
-                        JsonAnswer.stream(ctx, TrashV2.list(DeletionService.findInTrash(groups, query)), out)));
+                        JsonResponse.stream(ctx, TrashV2.list(DeletionService.findInTrash(groups, query)), out)));
     }
 
     public void restore(Context ctx) throws InvalidParameterException {
@@ -42,6 +42,6 @@ public final class TrashRoutesV2 {
                     ALL, "select groups with search, deletion or max_age_seconds, or set all=true");
         }
         ctx.future(() -> reads.change(ctx, view -> deletions.restore(Requests.client(ctx), view, query))
-                .thenAccept(restored -> JsonAnswer.send(ctx, TrashV2.restored(restored))));
+                .thenAccept(restored -> JsonResponse.send(ctx, TrashV2.restored(restored))));
     }
 }

@@ -36,7 +36,7 @@ public final class ErrorResponses {
                 .withoutLeadingSlashes()
                 .decoded()
                 .startsWith(request.prefix() + API_V2)) {
-            JsonAnswer.send(
+            JsonResponse.send(
                     ctx,
                     status,
                     ProblemDetails.CONTENT_TYPE,
@@ -48,8 +48,8 @@ public final class ErrorResponses {
 
     /** Responds with the text alone, unless the client is an exporter of OpenTelemetry, which would not show it. */
     public static void sendPlain(Context ctx, int status, String text) {
-        if (OtlpAnswer.isExpected(ctx)) {
-            OtlpAnswer.refuse(ctx, status, text);
+        if (OtlpResponse.isExpected(ctx)) {
+            OtlpResponse.refuse(ctx, status, text);
         } else {
             PlainResponse.error(ctx, status, text);
         }

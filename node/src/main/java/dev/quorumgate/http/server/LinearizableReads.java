@@ -29,7 +29,7 @@ public final class LinearizableReads {
 
     /** Responds from a view. */
     public interface Use {
-        /** Writes it to {@code out}, by {@link JsonAnswer#stream}. */
+        /** Writes it to {@code out}, by {@link JsonResponse#stream}. */
         void of(StateView groups, OutputStream out) throws IOException;
     }
 

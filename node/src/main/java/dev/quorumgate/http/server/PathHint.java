@@ -56,7 +56,7 @@ final class PathHint {
             return "\na push needs a job: " + prefix + "/" + METRICS + "/job/JOB/" + String.join("/", labels);
         }
         boolean isOther = !components.isEmpty() && OF_OTHER_PROTOCOLS.contains(components.get(components.size() - 1));
-        String export = components.size() <= 1 && OtlpAnswer.encodingOf(ctx).isPresent() ? otlp(prefix) : "";
+        String export = components.size() <= 1 && OtlpResponse.encodingOf(ctx).isPresent() ? otlp(prefix) : "";
         return export + (isOther ? "\nremote write is not supported; text" : "\na push") + " goes to " + prefix + "/"
                 + METRICS + "/job/JOB, then /NAME/VALUE for each further label";
     }

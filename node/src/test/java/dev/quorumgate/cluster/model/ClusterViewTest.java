@@ -79,24 +79,24 @@ class ClusterViewTest {
     }
 
     /** Asked by a node that knows an older list. */
-    private ClusterView gathered(Map<String, SampleReport> answers) {
+    private ClusterView gathered(Map<String, SampleReport> responses) {
         ClusterAdmin admin = (ClusterAdmin) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterAdmin.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "configuration" -> OLDER;
-                    case "reportOf" -> report((Member) arguments[0], answers);
+                    case "reportOf" -> report((Member) arguments[0], responses);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
         return ClusterView.gather(admin, 0, Duration.ofSeconds(1)).join();
     }
 
-    private CompletableFuture<NodeReport> report(Member member, Map<String, SampleReport> answers) {
+    private CompletableFuture<NodeReport> report(Member member, Map<String, SampleReport> responses) {
         asked.add(member.name());
-        SampleReport answer = answers.get(member.name());
-        return answer == null
+        SampleReport response = responses.get(member.name());
+        return response == null
                 ? CompletableFuture.failedFuture(new MemberUnreachableException(
                         member.name(), member.adminAddress(), "no response from " + member.name()))
-                : CompletableFuture.completedFuture(answer.build());
+                : CompletableFuture.completedFuture(response.build());
     }
 }

@@ -39,13 +39,13 @@ class PeerClientTest {
             Member told = new Member("n2", "127.0.0.1", 1, server.port());
             Context.CancellableContext call = Context.current().withCancellation();
 
-            CompletableFuture<NodeReport> answer = call.call(() -> client.sendComparison(told, true, 7, TIMEOUT));
+            CompletableFuture<NodeReport> response = call.call(() -> client.sendComparison(told, true, 7, TIMEOUT));
             StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer =
                     asked.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             call.cancel(null);
             observer.onError(Status.NOT_FOUND.asRuntimeException());
 
-            assertThatThrownBy(() -> answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            assertThatThrownBy(() -> response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("NOT_FOUND");
         }
     }

@@ -49,11 +49,11 @@ class RunningVotersTest {
     }
 
     private static String objection(String leader, Kind... kinds) {
-        List<RunningVoters.Answer> answers = new ArrayList<>();
+        List<RunningVoters.Response> responses = new ArrayList<>();
         for (int i = 0; i < kinds.length; i++) {
-            answers.add(new RunningVoters.Answer(VOTERS.get(i), kinds[i], kinds[i] == Kind.ANSWERS ? "" : "why"));
+            responses.add(new RunningVoters.Response(VOTERS.get(i), kinds[i], kinds[i] == Kind.ANSWERS ? "" : "why"));
         }
-        return new RunningVoters(answers, leader).objection(plan()).orElse("");
+        return new RunningVoters(responses, leader).objection(plan()).orElse("");
     }
 
     private static RecoveryPlan plan() {

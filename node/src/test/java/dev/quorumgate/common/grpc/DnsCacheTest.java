@@ -21,8 +21,8 @@ class DnsCacheTest {
     @Test
     void onlyASuccessfulLookupChangesTheAddress() {
         follow();
-        for (String answer : List.of("", "127.0.0.2", "127.0.0.2", "", "127.0.0.3")) {
-            lookUp(answer);
+        for (String response : List.of("", "127.0.0.2", "127.0.0.2", "", "127.0.0.3")) {
+            lookUp(response);
         }
 
         assertThat(seen).containsExactly("[]", "[/127.0.0.2]", "[/127.0.0.3]");
@@ -49,8 +49,8 @@ class DnsCacheTest {
         host.follow(() -> seen.add(host.lastGood().toString()));
     }
 
-    private void lookUp(String answer) {
-        inDns = Optional.of(answer).filter(each -> !each.isEmpty());
+    private void lookUp(String response) {
+        inDns = Optional.of(response).filter(each -> !each.isEmpty());
         host.refresh();
         lookups.remove().run();
     }

@@ -199,8 +199,8 @@ class ScrapeCacheTest {
         return TestGateway.scrape(new Scrape(view, List.of(), format, new ScrapeCache(0)));
     }
 
-    private static byte[] plain(byte[] answer, Compression compression) throws IOException {
-        InputStream bytes = new ByteArrayInputStream(answer);
+    private static byte[] plain(byte[] response, Compression compression) throws IOException {
+        InputStream bytes = new ByteArrayInputStream(response);
         try (InputStream in = switch (compression) {
             case IDENTITY -> bytes;
             case GZIP -> new GZIPInputStream(bytes);

@@ -392,12 +392,12 @@ class OpenApiTest extends SharedServer {
         assertThat(problems(file.at(pointer), reply.text()))
                 .as("%s %s %s: %s", method, path, status, reply.text())
                 .isEmpty();
-        JsonNode answer = MAPPER.readTree(reply.text());
+        JsonNode response = MAPPER.readTree(reply.text());
         if (status >= 400) {
-            assertThat(answer.get("status").asInt()).isEqualTo(status);
+            assertThat(response.get("status").asInt()).isEqualTo(status);
         }
         asked.add(method.toLowerCase(Locale.ROOT) + " " + path + " " + status);
-        return answer;
+        return response;
     }
 
     private List<String> problems(JsonNode schema, String json) {

@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -181,11 +181,11 @@ public final class Prometheus {
     }
 
     private JsonObject data(String path) throws IOException, InterruptedException {
-        Answer answer = http.get(path);
-        if (answer.status() != 200) {
-            throw new IllegalStateException(path + ": " + answer);
+        Response response = http.get(path);
+        if (response.status() != 200) {
+            throw new IllegalStateException(path + ": " + response);
         }
-        return JsonParser.parseString(answer.text()).getAsJsonObject().getAsJsonObject("data");
+        return JsonParser.parseString(response.text()).getAsJsonObject().getAsJsonObject("data");
     }
 
     private static Set<String> names(List<Series> alerts) {

@@ -22,7 +22,7 @@ public final class LoadBalancer {
 
     private final LocalServer server;
     private final Backends backends;
-    private volatile String lastToAnswer = "";
+    private volatile String lastToResponse = "";
 
     private LoadBalancer(LocalServer server, Backends backends) {
         this.server = server;
@@ -91,7 +91,7 @@ public final class LoadBalancer {
 
     /** The node that gave the latest answer with 200. */
     public String lastToAnswer() {
-        return lastToAnswer;
+        return lastToResponse;
     }
 
     private void pass(HttpExchange exchange) throws IOException {
@@ -100,12 +100,12 @@ public final class LoadBalancer {
             for (ClusterNode node : backends.order()) {
                 try (Socket socket = connected(node)) {
                     socket.getOutputStream().write(request);
-                    PassedAnswer answer =
-                            PassedAnswer.parse(socket.getInputStream().readAllBytes());
-                    if (answer.status() == 200) {
-                        lastToAnswer = node.name();
+                    PassedResponse response =
+                            PassedResponse.parse(socket.getInputStream().readAllBytes());
+                    if (response.status() == 200) {
+                        lastToResponse = node.name();
                     }
-                    answer.sendTo(exchange);
+                    response.sendTo(exchange);
                     return;
                 } catch (ConnectException e) {
                     backends.unreachable(node);

@@ -18,7 +18,7 @@ public final class StubNode {
     private final List<String> keys = new CopyOnWriteArrayList<>();
     private final List<String> forwardedFor = new CopyOnWriteArrayList<>();
     private volatile boolean ready = true;
-    private volatile Runnable beforeAnswer = () -> {};
+    private volatile Runnable beforeResponse = () -> {};
 
     private StubNode(LocalServer server, String prefix, int status) {
         this.server = server;
@@ -65,7 +65,7 @@ public final class StubNode {
 
     /** Runs this before each answer, except for health checks. */
     public void beforeAnswer(Runnable action) {
-        beforeAnswer = action;
+        beforeResponse = action;
     }
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -85,7 +85,7 @@ public final class StubNode {
             keys.addAll(exchange.getRequestHeaders().getOrDefault("Idempotency-Key", List.of()));
             forwardedFor.add(
                     String.join(", ", exchange.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of())));
-            beforeAnswer.run();
+            beforeResponse.run();
             if (status != DIES) {
                 exchange.sendResponseHeaders(status, -1);
             }

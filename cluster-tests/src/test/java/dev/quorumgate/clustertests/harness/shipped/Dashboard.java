@@ -68,9 +68,9 @@ public record Dashboard(JsonObject json) {
 
     /** Returns a line for each stat with its colour, and for each row of a table, as Grafana's library formats them. */
     public String shown(Prometheus prometheus) throws IOException, InterruptedException {
-        Map<String, List<Prometheus.Series>> answers = new TreeMap<>();
+        Map<String, List<Prometheus.Series>> responses = new TreeMap<>();
         queries()
-                .forEach((title, all) -> answers.put(
+                .forEach((title, all) -> responses.put(
                         title,
                         prometheus.query(all.get(0)).stream()
                                 .filter(series -> Double.isFinite(last(series)))
@@ -83,7 +83,7 @@ public record Dashboard(JsonObject json) {
                                         .toString(),
                                 FILE.toString()),
                         Map.of("NODE_PATH", ClientTools.library("grafana").toString()),
-                        new Gson().toJson(answers))
+                        new Gson().toJson(responses))
                 .output();
     }
 

@@ -114,7 +114,7 @@ public final class RecoverApplyVerb extends CliCommand {
                                             : "add --yes"));
             return force.isDryRun() ? ExitCode.DONE : ExitCode.REFUSED;
         }
-        presence.answers().forEach(answer -> say(answer.voter().name() + " " + answer.text()));
+        presence.responses().forEach(response -> say(response.voter().name() + " " + response.text()));
         boolean alone =
                 list.isEmpty() && plan.best().identity().initialMembers().isEmpty();
         Recovery.Done done = recovery.apply((file, storage) -> alone

@@ -58,8 +58,8 @@ final class RecoveryReport {
         }
         Report.Section voters =
                 report.section("answers").column("voter").column("address").column("answer");
-        for (RunningVoters.Answer answer : presence.answers()) {
-            voters.row(Cell.of(answer.voter().name()), Cell.of(answer.voter().adminAddress()), Cell.of(answer.text()));
+        for (RunningVoters.Response response : presence.responses()) {
+            voters.row(Cell.of(response.voter().name()), Cell.of(response.voter().adminAddress()), Cell.of(response.text()));
         }
         addSkipped(report, best.faults());
         return report;

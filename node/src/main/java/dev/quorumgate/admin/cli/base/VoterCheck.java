@@ -38,9 +38,9 @@ public final class VoterCheck {
     private TlsFlags tls = new TlsFlags();
 
     /** An answer, with the leader that it names. */
-    private record Reply(RunningVoters.Answer answer, String leader) {
+    private record Reply(RunningVoters.Response response, String leader) {
         static Reply without(Member voter, RunningVoters.Kind kind, String why) {
-            return new Reply(new RunningVoters.Answer(voter, kind, why), "");
+            return new Reply(new RunningVoters.Response(voter, kind, why), "");
         }
     }
 
@@ -60,7 +60,7 @@ public final class VoterCheck {
                 .toList();
         List<Reply> replies = asked.stream().map(CompletableFuture::join).toList();
         return new RunningVoters(
-                replies.stream().map(Reply::answer).toList(),
+                replies.stream().map(Reply::response).toList(),
                 replies.stream()
                         .map(Reply::leader)
                         .filter(leader -> !leader.isEmpty())
@@ -88,9 +88,9 @@ public final class VoterCheck {
                         voter, RunningVoters.Kind.SILENT, "the node at " + address + " does not belong to this cluster");
             }
             return isMember(voter, status)
-                    ? new Reply(new RunningVoters.Answer(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())
+                    ? new Reply(new RunningVoters.Response(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())
                     : new Reply(
-                            new RunningVoters.Answer(
+                            new RunningVoters.Response(
                                     voter,
                                     RunningVoters.Kind.SILENT,
                                     "the node at " + address + " has another data directory"),

@@ -81,8 +81,8 @@ final class HttpCheck {
         Optional<String> proxy = JvmProxy.adviceForHttp(request.build().uri());
         long begun = System.nanoTime();
         try {
-            HttpResponse<String> answer = send(trust, request, maxWait);
-            Optional<SSLSession> session = answer.sslSession();
+            HttpResponse<String> response = send(trust, request, maxWait);
+            Optional<SSLSession> session = response.sslSession();
             if (session.isPresent()) {
                 checkCertificate(
                         url,
@@ -90,18 +90,18 @@ final class HttpCheck {
                                 .map(X509Certificate.class::cast)
                                 .toList());
             }
-            Set<String> foreign = foreignNodes(request, answer, begun + maxWait.toNanos() / 2);
+            Set<String> foreign = foreignNodes(request, response, begun + maxWait.toNanos() / 2);
             if (!foreign.isEmpty()) {
                 findings.error(
                         "http",
                         url,
                         "it leads to another cluster: " + String.join(", ", foreign),
                         "this cluster does not get the pushes to that node; stop the node, or take it out of the load balancer");
-            } else if (answer.statusCode() == OK) {
+            } else if (response.statusCode() == OK) {
                 findings.ok("http", url, "it is ready");
-            } else if (answer.body().contains(NGINX_CERTIFICATE_WANTED)) {
+            } else if (response.body().contains(NGINX_CERTIFICATE_WANTED)) {
                 needsClientCertificate(url);
-            } else if (answer.statusCode() == UNAUTHORIZED) {
+            } else if (response.statusCode() == UNAUTHORIZED) {
                 findings.warning(
                         "http",
                         url,
@@ -111,9 +111,9 @@ final class HttpCheck {
                 findings.error(
                         "http",
                         url,
-                        "/-/ready returns " + answer.statusCode() + ": "
-                                + answer.body().strip(),
-                        (answer.statusCode() == UNAVAILABLE
+                        "/-/ready returns " + response.statusCode() + ": "
+                                + response.body().strip(),
+                        (response.statusCode() == UNAVAILABLE
                                         ? "clients get 503 from it; a load balancer that checks /-/ready avoids it"
                                         : "check the URL: its scheme (http or https), its port, and any --web.route-prefix")
                                 + proxy.map(advice -> "; " + advice).orElse(""));
@@ -159,9 +159,9 @@ final class HttpCheck {
         return foreign;
     }
 
-    private Optional<String> foreignNode(HttpResponse<String> answer) {
-        String node = answer.headers().firstValue(MembershipHeaders.NODE).orElse("");
-        return answer.headers()
+    private Optional<String> foreignNode(HttpResponse<String> response) {
+        String node = response.headers().firstValue(MembershipHeaders.NODE).orElse("");
+        return response.headers()
                 .firstValue(MembershipHeaders.CLUSTER_ID)
                 .filter(id -> !id.isEmpty() && !clusterId.isEmpty() && !id.equals(clusterId))
                 .map(id -> "node " + node + " of cluster " + id);

@@ -46,12 +46,12 @@ final class PushgatewayClient {
 
     /** Sends a request. A status other than 200 becomes an exception that ends the command. */
     InputStream get(String path) throws InterruptedException {
-        HttpResponse<InputStream> answer = ask(path, "*/*");
-        int status = answer.statusCode();
+        HttpResponse<InputStream> response = ask(path, "*/*");
+        int status = response.statusCode();
         if (status == OK) {
-            return new ReadTimeoutInputStream(answer.body(), maxWait);
+            return new ReadTimeoutInputStream(response.body(), maxWait);
         }
-        String message = address + path + " returns " + status + excerpt(answer) + proxyAdvice(answer.uri());
+        String message = address + path + " returns " + status + excerpt(response) + proxyAdvice(response.uri());
         if (status == UNAUTHORIZED || status == FORBIDDEN) {
             throw new CliException(ExitCode.AUTHENTICATION, message + "\nare --user and --password-file correct?");
         }
@@ -98,10 +98,10 @@ final class PushgatewayClient {
     }
 
     /** The error text in the body of a response. */
-    static String excerpt(HttpResponse<InputStream> answer) {
+    static String excerpt(HttpResponse<InputStream> response) {
         String location =
-                answer.headers().firstValue("Location").map(to -> ", see " + to).orElse("");
-        try (InputStream body = answer.body()) {
+                response.headers().firstValue("Location").map(to -> ", see " + to).orElse("");
+        try (InputStream body = response.body()) {
             String text = new String(body.readNBytes(SHOWN_MAX), StandardCharsets.UTF_8)
                     .strip()
                     .replace('\n', ' ');

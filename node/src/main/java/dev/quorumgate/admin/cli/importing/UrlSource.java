@@ -70,15 +70,15 @@ public final class UrlSource implements ImportSource {
     }
 
     private ScrapeIndex scrape(ImportWarnings losses) throws InterruptedException {
-        HttpResponse<InputStream> answer = requests.ask(telemetryPath, SCRAPE_FORMAT);
-        String type = answer.headers().firstValue("Content-Type").orElse("");
-        if (answer.statusCode() != OK || !type.startsWith(PROTOBUF)) {
+        HttpResponse<InputStream> response = requests.ask(telemetryPath, SCRAPE_FORMAT);
+        String type = response.headers().firstValue("Content-Type").orElse("");
+        if (response.statusCode() != OK || !type.startsWith(PROTOBUF)) {
             losses.add(
                     Loss.SCRAPE,
-                    telemetryPath + " returns " + answer.statusCode() + ", " + type + PushgatewayClient.excerpt(answer));
+                    telemetryPath + " returns " + response.statusCode() + ", " + type + PushgatewayClient.excerpt(response));
             return ScrapeIndex.empty();
         }
-        try (InputStream body = new BufferedInputStream(new ReadTimeoutInputStream(answer.body(), timeout))) {
+        try (InputStream body = new BufferedInputStream(new ReadTimeoutInputStream(response.body(), timeout))) {
             return ScrapeIndex.read(body);
         } catch (IOException e) {
             losses.add(Loss.SCRAPE, telemetryPath + ": " + e.getMessage());

@@ -88,7 +88,7 @@ public final class DrainVerb extends OnlineVerb {
     private SetDrainedReply untilItMayBeStopped(Endpoints endpoints) throws InterruptedException {
         long end = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
         long lastNeeded = System.nanoTime();
-        long lastAnswer = lastNeeded;
+        long lastResponse = lastNeeded;
         Optional<RuntimeException> unanswered = Optional.empty();
         boolean wasDrained = true;
         do {
@@ -103,7 +103,7 @@ public final class DrainVerb extends OnlineVerb {
                                 .setAcceptNoMajority(!isNeeded)
                                 .setAllowFullStop(allowsFullStop)
                                 .build());
-                lastAnswer = System.nanoTime();
+                lastResponse = System.nanoTime();
                 unanswered = Optional.empty();
                 wasDrained &= reply.getWasDrained(); // later calls find the node drained by the first one
                 if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
@@ -120,7 +120,7 @@ public final class DrainVerb extends OnlineVerb {
                 }
                 print(reply);
             } catch (CliException | StatusRuntimeException e) {
-                if (System.nanoTime() - lastAnswer >= BRIEF.toNanos() || isFinal(e)) {
+                if (System.nanoTime() - lastResponse >= BRIEF.toNanos() || isFinal(e)) {
                     throw e;
                 }
                 lastNeeded = System.nanoTime(); // a failed call does not show that the majority is lost

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 
 /** The time limit of a call. It ends shortly before the client's deadline, so that the client gets the answer in time. */
 public final class CallDeadline {
-    private static final Duration FOR_THE_ANSWER = Duration.ofMillis(150);
+    private static final Duration FOR_THE_RESPONSE = Duration.ofMillis(150);
 
     private final Deadline deadline;
 
@@ -24,7 +24,7 @@ public final class CallDeadline {
         if (deadline == null) {
             throw new IllegalStateException("a call without a deadline");
         }
-        return new CallDeadline(deadline.offset(-FOR_THE_ANSWER.toMillis(), TimeUnit.MILLISECONDS));
+        return new CallDeadline(deadline.offset(-FOR_THE_RESPONSE.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Never negative. */

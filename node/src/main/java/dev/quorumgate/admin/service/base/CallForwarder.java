@@ -98,10 +98,10 @@ public final class CallForwarder {
             Member member, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, FlowControlledStream<A> out)
             throws MemberUnreachableException, InterruptedException {
         try {
-            Iterator<A> answers =
+            Iterator<A> responses =
                     ClientCalls.blockingServerStreamingCall(channel(member), method, options(deadline), request);
-            while (answers.hasNext()) {
-                out.send(answers.next());
+            while (responses.hasNext()) {
+                out.send(responses.next());
             }
         } catch (StatusRuntimeException e) {
             throw error(member, e);

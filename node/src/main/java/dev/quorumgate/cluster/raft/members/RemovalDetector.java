@@ -155,7 +155,7 @@ public final class RemovalDetector implements NodeFaults {
         if (!isIncluded && known.index() <= now.commitIndex()) {
             return CompletableFuture.completedFuture(Optional.of(known.index()));
         }
-        List<CompletableFuture<Optional<Long>>> answers = Stream.concat(
+        List<CompletableFuture<Optional<Long>>> responses = Stream.concat(
                         now.previousVoters().stream(), known.all().stream())
                 .filter(peer -> !peer.id().equals(now.self()))
                 .distinct()
@@ -163,8 +163,8 @@ public final class RemovalDetector implements NodeFaults {
                         .thenApply(reply -> removal(reply, known.index()))
                         .exceptionally(failure -> Optional.empty()))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> answers.stream()
+        return CompletableFuture.allOf(responses.toArray(new CompletableFuture<?>[0]))
+                .thenApply(done -> responses.stream()
                         .map(CompletableFuture::join)
                         .flatMap(Optional::stream)
                         .findFirst());

@@ -67,10 +67,10 @@ public final class LeaderLocator implements AutoCloseable {
                 asked.id().equals(division.self())
                         ? rounds.confirm()
                         : link.readIndex(asked, tryTimeout(search.deadlineNanos)),
-                (answer, failure) -> {
-                    if (answer instanceof ReadIndexResult.Confirmed confirmed) {
+                (response, failure) -> {
+                    if (response instanceof ReadIndexResult.Confirmed confirmed) {
                         search.result.complete(new Leader(asked, confirmed.index()));
-                    } else if (answer instanceof ReadIndexResult.Unconfirmed unconfirmed) {
+                    } else if (response instanceof ReadIndexResult.Unconfirmed unconfirmed) {
                         retry(search, unconfirmed);
                     } else {
                         String reason = "the leader, " + asked.name() + ", does not respond";
@@ -94,7 +94,7 @@ public final class LeaderLocator implements AutoCloseable {
     private void fail(Search search, ReadIndexResult.Unconfirmed why) {
         List<Member> voters = division.voters();
         Set<String> silent = new ConcurrentSkipListSet<>(why.silentMembers());
-        CompletableFuture<?>[] answers = voters.stream()
+        CompletableFuture<?>[] responses = voters.stream()
                 .filter(voter -> !voter.id().equals(division.self()))
                 .map(voter -> link.currentTerm(voter, search.silenceCheck).exceptionally(failure -> {
                     silent.add(voter.name());
@@ -102,7 +102,7 @@ public final class LeaderLocator implements AutoCloseable {
                 }))
                 .toArray(CompletableFuture<?>[]::new);
         Futures.whenDone(
-                CompletableFuture.allOf(answers),
+                CompletableFuture.allOf(responses),
                 (done, failure) -> search.result.completeExceptionally(new NoQuorumException(
                         why.reason() + "; "
                                 + (silent.isEmpty()

@@ -78,14 +78,14 @@ public final class ReadIndexRounds {
                     .exceptionally(failure ->
                             new ReadIndexResult.Unconfirmed("asking the voters failed: " + failure, List.of()));
             if (!round.isDone()) {
-                Futures.whenDone(round, (answer, failure) -> {
-                    asking.forEach(each -> each.complete(answer));
+                Futures.whenDone(round, (response, failure) -> {
+                    asking.forEach(each -> each.complete(response));
                     runRounds();
                 });
                 return;
             }
-            ReadIndexResult answer = round.join();
-            asking.forEach(each -> each.complete(answer));
+            ReadIndexResult response = round.join();
+            asking.forEach(each -> each.complete(response));
         }
     }
 
@@ -138,8 +138,8 @@ public final class ReadIndexRounds {
             for (List<Member> set : List.of(voters, previousVoters)) {
                 for (Member voter : set) {
                     if (asked.add(voter.id())) {
-                        Futures.whenDone(link.currentTerm(voter, timeout), (answer, failure) -> {
-                            note(voter.id(), answer);
+                        Futures.whenDone(link.currentTerm(voter, timeout), (response, failure) -> {
+                            note(voter.id(), response);
                             settle(decision);
                         });
                     }
@@ -152,10 +152,10 @@ public final class ReadIndexRounds {
             return silent.stream().map(NodeId::name).toList();
         }
 
-        private synchronized void note(NodeId voter, @org.jspecify.annotations.Nullable Long answer) {
-            if (answer == null) {
+        private synchronized void note(NodeId voter, @org.jspecify.annotations.Nullable Long response) {
+            if (response == null) {
                 silent.add(voter);
-            } else if (answer <= term) {
+            } else if (response <= term) {
                 agreeing.add(voter);
             } else {
                 overruled = true;

@@ -75,19 +75,19 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Answers<Q, A> answers = new Answers<>(call);
-        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
+        Responses<Q, A> responses = new Responses<>(call);
+        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(responses, headers)) {
             @Override
             @SuppressWarnings("unchecked") // converts one AppendEntriesRequestProto into another
             public void onMessage(Q sent) {
                 Q message = sent instanceof AppendEntriesRequestProto request ? (Q) withSafeCommit(request) : sent;
                 if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() > 0) {
                     lastEntriesNanos.set(System.nanoTime());
-                    answers.expect(request);
+                    responses.expect(request);
                     super.onMessage((Q) withoutCommitted(request, log.committed()));
                 } else {
                     if (message instanceof AppendEntriesRequestProto heartbeat && heartbeat.hasPreviousLog()) {
-                        answers.expectHeartbeat(heartbeat);
+                        responses.expectHeartbeat(heartbeat);
                     }
                     super.onMessage(message);
                 }
@@ -130,7 +130,7 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
     private record Range(long first, long last, boolean isCommitted) {}
 
     /** The responses to one stream of requests. Ratis answers requests with entries in their order. */
-    private final class Answers<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
+    private final class Responses<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         @GuardedBy("this")
         private final Deque<Range> unanswered = new ArrayDeque<>();
 
@@ -152,7 +152,7 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
         @GuardedBy("this")
         private int refusedBehindIt;
 
-        Answers(ServerCall<Q, A> call) {
+        Responses(ServerCall<Q, A> call) {
             super(call);
         }
 

@@ -180,15 +180,15 @@ public final class ProposalForwarder implements Batcher.Sender {
                 result.complete(noLeader);
             } else if (!result.isDone()) {
                 CompletableFuture<ProposeResult> handedOver = link.propose(other, proposal, true, timeout);
-                Futures.whenDone(handedOver, (answer, never) -> result.complete(answer));
-                Futures.whenDone(result, (answer, cancelled) -> handedOver.cancel(false));
+                Futures.whenDone(handedOver, (response, never) -> result.complete(response));
+                Futures.whenDone(result, (response, cancelled) -> handedOver.cancel(false));
             }
         });
-        Futures.whenDone(result, (answer, cancelled) -> {
-            if (answer instanceof ProposeResult.NotAppended || answer instanceof ProposeResult.Unknown) {
+        Futures.whenDone(result, (response, cancelled) -> {
+            if (response instanceof ProposeResult.NotAppended || response instanceof ProposeResult.Unknown) {
                 relay.compareAndSet(chosen, chosen + 1);
             }
-            relayRefused = answer instanceof ProposeResult.NotAppended ? SuspendAwareInstant.now() : null;
+            relayRefused = response instanceof ProposeResult.NotAppended ? SuspendAwareInstant.now() : null;
         });
         return watched(Optional.empty(), result);
     }

@@ -64,7 +64,7 @@ public enum OtlpEncoding {
     }
 
     /** Encodes a response or an error. */
-    public byte[] write(Message answer) {
-        return this == JSON ? OtlpJson.write(answer) : answer.toByteArray();
+    public byte[] write(Message response) {
+        return this == JSON ? OtlpJson.write(response) : response.toByteArray();
     }
 }

@@ -197,10 +197,10 @@ final class OtlpJson {
     }
 
     /** Writes an answer, which has only messages, texts and whole numbers. */
-    static byte[] write(Message answer) {
+    static byte[] write(Message response) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
-            write(answer, out);
+            write(response, out);
         }
         return bytes.toByteArray();
     }

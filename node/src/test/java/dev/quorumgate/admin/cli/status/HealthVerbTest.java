@@ -58,13 +58,13 @@ class HealthVerbTest {
         assertThat(out.toString()).contains("n2");
     }
 
-    private static Server server(BiConsumer<HealthRequest, StreamObserver<HealthReply>> answer) {
+    private static Server server(BiConsumer<HealthRequest, StreamObserver<HealthReply>> response) {
         try {
             return NettyServerBuilder.forPort(0)
                     .addService(new AdminServiceGrpc.AdminServiceImplBase() {
                         @Override
                         public void health(HealthRequest request, StreamObserver<HealthReply> observer) {
-                            answer.accept(request, observer);
+                            response.accept(request, observer);
                         }
                     })
                     .build()

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ReplaceCallTest {
     private final FakeCluster cluster = new FakeCluster();
     private final UnchangingMembership membership = new UnchangingMembership();
-    private final Answers answers = new Answers();
+    private final Responses responses = new Responses();
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
 
     @AfterEach
@@ -85,9 +85,9 @@ class ReplaceCallTest {
 
         replace("n2", address("n5", "n5:1", "n5:2"));
 
-        assertThat(answers.taken).singleElement().satisfies(answer -> {
-            assertThat(answer.getNothingToDo()).isTrue();
-            assertThat(answer.getNote()).isEqualTo("n5 is a non-voter; to promote it: quorumgate member promote n5");
+        assertThat(responses.taken).singleElement().satisfies(response -> {
+            assertThat(response.getNothingToDo()).isTrue();
+            assertThat(response.getNote()).isEqualTo("n5 is a non-voter; to promote it: quorumgate member promote n5");
         });
     }
 
@@ -105,7 +105,7 @@ class ReplaceCallTest {
         JoinCommandLine start = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
         ReplaceCall call = new ReplaceCall(cluster, membership, new JoiningNodeFinder(membership, start, node -> ""));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock).call(() -> {
-            call.replace(request, CallDeadline.ofCall(), new FlowControlledStream<>(answers));
+            call.replace(request, CallDeadline.ofCall(), new FlowControlledStream<>(responses));
             return null;
         });
     }
@@ -118,12 +118,12 @@ class ReplaceCallTest {
                 .build();
     }
 
-    private static final class Answers extends ServerCallStreamObserver<MemberProgress> {
+    private static final class Responses extends ServerCallStreamObserver<MemberProgress> {
         private final List<MemberProgress> taken = new ArrayList<>();
 
         @Override
-        public void onNext(MemberProgress answer) {
-            taken.add(answer);
+        public void onNext(MemberProgress response) {
+            taken.add(response);
         }
 
         @Override

@@ -26,62 +26,62 @@ class ReadIndexRoundsTest {
 
     @Test
     void confirmsTheCommitIndexOnceAMajorityKnowsNoHigherTerm() {
-        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
-        assertThat(answer).isNotDone();
+        CompletableFuture<ReadIndexResult> response = rounds.confirm();
+        assertThat(response).isNotDone();
 
         link.answer("n2", 5);
 
-        assertThat(answer).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+        assertThat(response).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
     }
 
     @Test
     void returnsTheCommitIndexOfTheStartOfTheRound() {
-        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        CompletableFuture<ReadIndexResult> response = rounds.confirm();
         leadership.commitIndex = 200;
 
         link.answer("n2", 5);
 
-        assertThat(answer).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+        assertThat(response).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
     }
 
     @Test
     void yieldsToAHigherTerm() {
-        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        CompletableFuture<ReadIndexResult> response = rounds.confirm();
 
         link.answer("n3", 6);
 
-        assertThat(answer.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
+        assertThat(response.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
     }
 
     @Test
     void failsWhenTheLeaderSteppedDownWhileItAsked() {
-        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        CompletableFuture<ReadIndexResult> response = rounds.confirm();
         leadership.ready = false;
 
         link.answer("n2", 5);
 
-        assertThat(answer.join()).isEqualTo(new ReadIndexResult.Unconfirmed("the leader changed", List.of()));
+        assertThat(response.join()).isEqualTo(new ReadIndexResult.Unconfirmed("the leader changed", List.of()));
     }
 
     @Test
     void failsWhenItLeadsAgainInALaterTerm() {
-        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        CompletableFuture<ReadIndexResult> response = rounds.confirm();
         leadership.term = 7;
 
         link.answer("n2", 5);
 
-        assertThat(answer.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
+        assertThat(response.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
     }
 
     @Test
     void namesSilentMembers() {
-        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        CompletableFuture<ReadIndexResult> response = rounds.confirm();
 
         link.fail("n2");
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
         link.fail("n3");
 
-        assertThat(answer.join())
+        assertThat(response.join())
                 .isEqualTo(
                         new ReadIndexResult.Unconfirmed("a majority did not confirm the leader", List.of("n2", "n3")));
     }
@@ -108,12 +108,12 @@ class ReadIndexRoundsTest {
         leadership.voters = List.of(SELF, THIRD, FOURTH);
         leadership.previousVoters = List.of(SELF, SECOND, THIRD);
 
-        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        CompletableFuture<ReadIndexResult> response = rounds.confirm();
         link.answer("n4", 5);
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
         link.answer("n2", 5);
 
-        assertThat(answer).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+        assertThat(response).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
     }
 
     @Test
@@ -171,7 +171,7 @@ class ReadIndexRoundsTest {
     }
 
     private static final class FakeLink extends NoPeers {
-        record Question(String voter, CompletableFuture<Long> answer) {}
+        record Question(String voter, CompletableFuture<Long> response) {}
 
         final List<Question> questions = new ArrayList<>();
 
@@ -187,7 +187,7 @@ class ReadIndexRoundsTest {
         private CompletableFuture<Long> take(String voter) {
             for (int i = questions.size() - 1; i >= 0; i--) {
                 if (questions.get(i).voter.equals(voter)) {
-                    return questions.remove(i).answer;
+                    return questions.remove(i).response;
                 }
             }
             throw new AssertionError(voter + " was not asked");
@@ -195,9 +195,9 @@ class ReadIndexRoundsTest {
 
         @Override
         public CompletableFuture<Long> currentTerm(Member voter, Duration timeout) {
-            CompletableFuture<Long> answer = new CompletableFuture<>();
-            questions.add(new Question(voter.name(), answer));
-            return answer;
+            CompletableFuture<Long> response = new CompletableFuture<>();
+            questions.add(new Question(voter.name(), response));
+            return response;
         }
     }
 }

@@ -9,11 +9,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** Responds with JSON. */
-public final class JsonAnswer {
+public final class JsonResponse {
     public static final String JSON = "application/json";
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private JsonAnswer() {}
+    private JsonResponse() {}
 
     /** Responds with a small document. It is created in memory and sent without a thread that waits. */
     public static void send(Context ctx, JsonDocument document) {

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Passes connections on to nodes, and loses some answers to OTLP exports after the node has stored them. Over HTTP, it closes the connection or
  * answers 504 in turn, so that both the balancer and the SDK have to repeat exports.
  */
-public final class AnswerDropper implements AutoCloseable {
+public final class ResponseDropper implements AutoCloseable {
     private static final int FRAME_HEAD_BYTES = 9;
     private static final int HEADERS_FRAME = 1;
     private static final byte[] TIMEOUT =
@@ -30,14 +30,14 @@ public final class AnswerDropper implements AutoCloseable {
     private final int every;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<ServerSocket> listeners = new ArrayList<>();
-    private final AtomicInteger answers = new AtomicInteger();
+    private final AtomicInteger responses = new AtomicInteger();
 
     private interface Passing {
         void pass(InputStream from, OutputStream to) throws IOException;
     }
 
     /** @param every one of this number of answers is lost */
-    public AnswerDropper(int every) {
+    public ResponseDropper(int every) {
         this.every = every;
     }
 
@@ -52,17 +52,17 @@ public final class AnswerDropper implements AutoCloseable {
     }
 
     public int dropped() {
-        return answers.get() / every;
+        return responses.get() / every;
     }
 
-    private String listen(int port, Passing ofAnswers) throws IOException {
+    private String listen(int port, Passing ofResponses) throws IOException {
         ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         listeners.add(listener);
         threads.execute(() -> {
             try {
                 while (true) {
                     Socket client = listener.accept();
-                    threads.execute(() -> connect(client, port, ofAnswers));
+                    threads.execute(() -> connect(client, port, ofResponses));
                 }
             } catch (IOException | RejectedExecutionException e) {
                 // the test has ended
@@ -71,11 +71,11 @@ public final class AnswerDropper implements AutoCloseable {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 
-    private void connect(Socket client, int port, Passing ofAnswers) {
+    private void connect(Socket client, int port, Passing ofResponses) {
         try (client;
                 Socket node = new Socket(InetAddress.getLoopbackAddress(), port)) {
             threads.execute(() -> pass(client, node, InputStream::transferTo));
-            pass(node, client, ofAnswers);
+            pass(node, client, ofResponses);
         } catch (IOException e) {
             // the node is down
         }
@@ -118,7 +118,7 @@ public final class AnswerDropper implements AutoCloseable {
     }
 
     private boolean isLost() {
-        return answers.incrementAndGet() % every == 0;
+        return responses.incrementAndGet() % every == 0;
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
 /** Responds with HTML. A content security policy allows the browser to load files of this node only. */
-final class PageAnswer {
+final class PageResponse {
     private static final int COMPRESSED_MIN = 1400;
 
     /** Configured headers take precedence. */
@@ -34,7 +34,7 @@ final class PageAnswer {
             "Cache-Control",
             "no-store");
 
-    private PageAnswer() {}
+    private PageResponse() {}
 
     static void send(Context ctx, int status, byte[] html) throws IOException {
         HttpServletResponse response = ctx.res();

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The known differences in responses to requests other than pushes. */
-final class AnswerDifferences {
+final class ResponseDifferences {
     private static final Request JSON = Request.of("GET", "/api/v1/metrics");
     private static final Request PROTOBUF = Request.of(
             "GET",
@@ -133,7 +133,7 @@ final class AnswerDifferences {
                     Mode.DEFAULT,
                     List.of(Request.of("GET", "/metrics", "Accept-Encoding: GZIP"))));
 
-    private AnswerDifferences() {}
+    private ResponseDifferences() {}
 
     /** Whether this is the query of all groups, and it differs in nothing but families that are known to. */
     private static boolean isJson(Step step) {

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param latency from the moment before the request was sent until the whole answer was there
  */
-public record Answer(int status, HttpHeaders headers, String text, Duration latency) {
+public record Response(int status, HttpHeaders headers, String text, Duration latency) {
     /** Value of a header, or nothing. */
     public String header(String name) {
         return headers.firstValue(name).orElse("");

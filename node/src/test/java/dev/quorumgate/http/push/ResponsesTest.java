@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Responses and log lines for valid requests that fail for another reason. */
-class AnswersTest {
+class ResponsesTest {
     private static final String GROUP = "/metrics/job/a";
     private static final String SECRET = "do not tell";
 

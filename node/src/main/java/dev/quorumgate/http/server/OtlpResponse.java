@@ -12,7 +12,7 @@ import java.util.Set;
 import org.eclipse.jetty.http.HttpStatus;
 
 /** Responds to the exporters of OpenTelemetry, in the encoding of their request. */
-public final class OtlpAnswer {
+public final class OtlpResponse {
     /** The usual base of the paths, and that of Prometheus. */
     public static final List<String> BASES = List.of("/v1/", "/api/v1/otlp/v1/");
 
@@ -20,7 +20,7 @@ public final class OtlpAnswer {
     private static final Set<Integer> NOT_RETRIED = Set.of(
             HttpStatus.REQUEST_TIMEOUT_408, HttpStatus.INTERNAL_SERVER_ERROR_500, HttpStatus.INSUFFICIENT_STORAGE_507);
 
-    private OtlpAnswer() {}
+    private OtlpResponse() {}
 
     /** Returns the encoding of a request; empty if it has another content type. */
     public static Optional<OtlpEncoding> encodingOf(Context ctx) {
@@ -31,9 +31,9 @@ public final class OtlpAnswer {
         return encodingOf(ctx).isPresent() && BASES.stream().anyMatch(ctx.path()::startsWith);
     }
 
-    public static void send(Context ctx, int status, Message answer) {
+    public static void send(Context ctx, int status, Message response) {
         OtlpEncoding encoding = encodingOf(ctx).orElseThrow();
-        PlainResponse.bytes(ctx, status, encoding.contentType(), encoding.write(answer));
+        PlainResponse.bytes(ctx, status, encoding.contentType(), encoding.write(response));
     }
 
     /** A longer pause than a second would be beyond the deadline of some SDKs. */

@@ -14,12 +14,12 @@ import java.util.Set;
  *
  * @param body a character for each byte
  */
-record PassedAnswer(int status, Map<String, String> headers, String body) {
+record PassedResponse(int status, Map<String, String> headers, String body) {
     /** Of the connection that it came over. */
     private static final Set<String> LEFT_OUT = Set.of("connection", "content-length", "transfer-encoding", "date");
 
     /** @throws IOException if it is not whole: the node ended in the middle of it, or before it began */
-    static PassedAnswer parse(byte[] bytes) throws IOException {
+    static PassedResponse parse(byte[] bytes) throws IOException {
         String text = new String(bytes, ISO_8859_1);
         int end = text.indexOf("\r\n\r\n");
         if (!text.startsWith("HTTP/1.") || end < 0) {
@@ -38,7 +38,7 @@ record PassedAnswer(int status, Map<String, String> headers, String body) {
         if (!length.equals(String.valueOf(body.length()))) {
             throw new IOException("the answer ends after " + body.length() + " bytes of " + length);
         }
-        return new PassedAnswer(Integer.parseInt(lines[0].split(" ", 3)[1]), headers, body);
+        return new PassedResponse(Integer.parseInt(lines[0].split(" ", 3)[1]), headers, body);
     }
 
     void sendTo(HttpExchange exchange) throws IOException {
