@@ -34,7 +34,7 @@
 · <a class="bad" href="${filter.failingOnly()}">${DisplayFormat.count(page.failing())} failing</a>
 @endif
 </p>
-@if(found.total() > 0 && page.hasRightToDelete() && !filter.isFailingOnly())
+@if(found.total() > 0 && page.hasPermissionToDelete() && !filter.isFailingOnly())
 @if(page.mayDelete())
 <button type="button" class="danger" data-script hidden data-delete-all="${page.deleting()}" data-count="${Long.toString(found.total())}">${found.total() == 1 ? "Delete this group" : "Delete all " + DisplayFormat.count(found.total())}…</button>
 @elseif(!filter.showsAll())

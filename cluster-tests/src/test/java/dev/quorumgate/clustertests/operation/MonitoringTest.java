@@ -76,7 +76,7 @@ class MonitoringTest {
               ops: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
               batch: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
             """;
-    private static final String OTHER_RIGHTS = "  - {user: batch, may: [push]}\n  - {user: ops, may: [admin]}\n";
+    private static final String OTHER_PERMISSIONS = "  - {user: batch, may: [push]}\n  - {user: ops, may: [admin]}\n";
     private static final String RULES = """
             rules:
               - {match: '{job="team"}', max_groups: 1}
@@ -214,7 +214,7 @@ class MonitoringTest {
         watched.assertCannotBeScraped(open);
         assertThat(watched.doctor(OPEN_JOBS)).contains("the nodes require basic auth, and the job has no credentials");
 
-        watched.cli().applyRules(RULES + "access:\n" + OTHER_RIGHTS);
+        watched.cli().applyRules(RULES + "access:\n" + OTHER_PERMISSIONS);
         cluster.node("n2").kill();
         cluster.node("n2").start();
         cluster.awaitAllReady();
@@ -222,7 +222,7 @@ class MonitoringTest {
         watched.assertCannotBeScraped(secured);
         assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("lacks the permission", "scrapes get 403");
 
-        watched.cli().applyRules(RULES + example(ACCESS_SECTION) + OTHER_RIGHTS);
+        watched.cli().applyRules(RULES + example(ACCESS_SECTION) + OTHER_PERMISSIONS);
         assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("no common error found");
         watched.assertAlertsAndPanels(secured, PASSWORD);
         assertThat(dashboard.value(secured, "Last backup age"))

@@ -25,13 +25,13 @@ final class DeletionGuards {
 
     /** Returns the part of a view that the client may delete and restore. */
     static StateView deletable(Client client, StateView view, String action) {
-        Permissions rights = client.permissions(view);
+        Permissions permissions = client.permissions(view);
         refuseAndAudit(
                 client,
-                rights.denialForAny(Permission.DELETE),
+                permissions.denialForAny(Permission.DELETE),
                 action,
                 client.request().query());
-        return view.permitted(rights, Permission.DELETE);
+        return view.permitted(permissions, Permission.DELETE);
     }
 
     /** No command reaches the log without the right, so the denial is audited here. */
@@ -110,8 +110,8 @@ final class DeletionGuards {
         return !request.hasWords() && request.search().selector().choosesAnyJob();
     }
 
-    static boolean hidesAny(Permissions rights, StateView view) {
-        return !rights.mayAll(Permission.SCRAPE)
-                && view.byKey().filter(key -> !rights.may(Permission.SCRAPE, key)).size() > 0;
+    static boolean hidesAny(Permissions permissions, StateView view) {
+        return !permissions.mayAll(Permission.SCRAPE)
+                && view.byKey().filter(key -> !permissions.may(Permission.SCRAPE, key)).size() > 0;
     }
 }

@@ -95,9 +95,9 @@ public final class DeletionService {
 
     public Preview previewGroups(Client client, StateView view, GroupDeletion request) {
         check(client, request, /* isDryRun= */ true);
-        Permissions rights = client.permissions(view);
-        StateView deletable = AccessControl.permitted(rights, view, Permission.DELETE);
-        StateView visible = AccessControl.permitted(rights, deletable, Permission.SCRAPE);
+        Permissions permissions = client.permissions(view);
+        StateView deletable = AccessControl.permitted(permissions, view, Permission.DELETE);
+        StateView visible = AccessControl.permitted(permissions, deletable, Permission.SCRAPE);
         boolean isPartial = visible.byKey().size() < deletable.byKey().size();
         return new Preview(findGroups(visible, request), isPartial);
     }
@@ -130,17 +130,17 @@ public final class DeletionService {
     }
 
     public Retirement.Preview previewRetirement(Client client, StateView view, Retirement request) {
-        Permissions rights = client.permissions(view);
-        StateView deletable = AccessControl.permitted(rights, view, Permission.DELETE);
-        AccessControl.refuse(rights.denialForAny(Permission.SCRAPE));
-        RetiredKeys found = new RetiredKeys(request, view, rights);
+        Permissions permissions = client.permissions(view);
+        StateView deletable = AccessControl.permitted(permissions, view, Permission.DELETE);
+        AccessControl.refuse(permissions.denialForAny(Permission.SCRAPE));
+        RetiredKeys found = new RetiredKeys(request, view, permissions);
         List<GroupingKey> keys = found.visible();
         if (keys.isEmpty()) {
             AccessControl.refuse(found.denial());
             throw found.notFound();
         }
         DeletionGuards.requireCount(request.expectedCount(), keys.size(), "groups");
-        return new Retirement.Preview(keys, DeletionGuards.hidesAny(rights, deletable), found.warnings());
+        return new Retirement.Preview(keys, DeletionGuards.hidesAny(permissions, deletable), found.warnings());
     }
 
     /**
@@ -150,13 +150,13 @@ public final class DeletionService {
      */
     public CompletableFuture<Retirement.Done> retire(
             Client client, StateView view, Retirement request, Supplier<CompletableFuture<StateView>> laterView) {
-        Permissions rights = client.permissions(view);
-        RetiredKeys found = new RetiredKeys(request, view, rights);
+        Permissions permissions = client.permissions(view);
+        RetiredKeys found = new RetiredKeys(request, view, permissions);
         List<GroupingKey> keys = found.deletable();
         if (keys.isEmpty()) {
             DeletionGuards.refuseAndAudit(
                     client,
-                    rights.denialForAny(Permission.DELETE).or(found::denial),
+                    permissions.denialForAny(Permission.DELETE).or(found::denial),
                     "retire",
                     client.request().query());
         }
@@ -202,10 +202,10 @@ public final class DeletionService {
     }
 
     public SeriesQuery.Found previewSeries(Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
-        Permissions rights = client.permissions(view);
-        StateView deletable = AccessControl.permitted(rights, view, Permission.DELETE);
-        AccessControl.refuse(rights.denial(Permission.DELETE, query.key()));
-        AccessControl.refuse(rights.denial(Permission.SCRAPE, query.key()));
+        Permissions permissions = client.permissions(view);
+        StateView deletable = AccessControl.permitted(permissions, view, Permission.DELETE);
+        AccessControl.refuse(permissions.denial(Permission.DELETE, query.key()));
+        AccessControl.refuse(permissions.denial(Permission.SCRAPE, query.key()));
         return findSeries(deletable, query, expectedCount);
     }
 
@@ -217,12 +217,12 @@ public final class DeletionService {
 
     public CompletableFuture<Outcome.SeriesChanged> deleteSeries(
             Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
-        Permissions rights = client.permissions(view);
+        Permissions permissions = client.permissions(view);
         StateView deletable = DeletionGuards.deletable(client, view, DELETE_SERIES);
         DeletionGuards.refuseAndAudit(
-                client, rights.denial(Permission.DELETE, query.key()), DELETE_SERIES, query.toString());
+                client, permissions.denial(Permission.DELETE, query.key()), DELETE_SERIES, query.toString());
         if (expectedCount.isPresent()) { // a wrong count would reveal series, and leave no trace
-            AccessControl.refuse(rights.denial(Permission.SCRAPE, query.key()));
+            AccessControl.refuse(permissions.denial(Permission.SCRAPE, query.key()));
         }
         SeriesQuery.Found found = findSeries(deletable, query, expectedCount);
         if (found.count() == 0) {

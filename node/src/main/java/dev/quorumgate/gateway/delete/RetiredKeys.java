@@ -18,16 +18,16 @@ import java.util.stream.Stream;
 final class RetiredKeys {
     private final Retirement request;
     private final StateView view;
-    private final Permissions rights;
+    private final Permissions permissions;
     private final JobEvaluator judge;
     private final Optional<GroupingKey> address;
     private final List<GroupingKey> seen;
 
-    RetiredKeys(Retirement request, StateView view, Permissions rights) {
+    RetiredKeys(Retirement request, StateView view, Permissions permissions) {
         this.request = request;
         this.view = view;
-        this.rights = rights;
-        this.judge = judgeFor(view, rights);
+        this.permissions = permissions;
+        this.judge = judgeFor(view, permissions);
         this.address = request.address(judge);
         this.seen = judge.keysOf(request.job(), address);
     }
@@ -38,23 +38,23 @@ final class RetiredKeys {
 
     /** Returns those that the client may delete and scrape. */
     List<GroupingKey> visible() {
-        return seen.stream().filter(key -> rights.may(Permission.DELETE, key)).toList();
+        return seen.stream().filter(key -> permissions.may(Permission.DELETE, key)).toList();
     }
 
     /** Returns those that the client may delete. */
     List<GroupingKey> deletable() {
         Set<GroupingKey> keys = new TreeSet<>(seen);
-        if (!rights.mayAll(Permission.SCRAPE)) {
-            keys.addAll(judgeFor(view, Permissions.of(Permission.SCRAPE, rights.selectors(Permission.DELETE)))
+        if (!permissions.mayAll(Permission.SCRAPE)) {
+            keys.addAll(judgeFor(view, Permissions.of(Permission.SCRAPE, permissions.selectors(Permission.DELETE)))
                     .keysOf(request.job(), address));
         }
-        return keys.stream().filter(key -> rights.may(Permission.DELETE, key)).toList();
+        return keys.stream().filter(key -> permissions.may(Permission.DELETE, key)).toList();
     }
 
     /** Returns why some of the groups have to stay; empty if none has to. */
     Optional<String> denial() {
         return seen.stream()
-                .flatMap(key -> rights.denial(Permission.DELETE, key).stream())
+                .flatMap(key -> permissions.denial(Permission.DELETE, key).stream())
                 .findFirst();
     }
 

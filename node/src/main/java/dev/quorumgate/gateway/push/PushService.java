@@ -95,7 +95,7 @@ public final class PushService {
         Function<String, CompletableFuture<PushResult>> append =
                 output -> appender.append(client, ping.command(output, settings.rules(), client))
                         .thenApply(outcome -> result(key, outcome, usage));
-        return requireRight(client, key)
+        return requirePermission(client, key)
                 .thenRun(() -> requireShortLabels(key))
                 .thenCompose(allowed -> body.read()
                         .get()
@@ -128,9 +128,9 @@ public final class PushService {
         }
     }
 
-    private CompletableFuture<Void> requireRight(Client client, GroupingKey key) {
-        return AccessControl.current(reader, client, rights -> rights.may(Permission.PUSH, key))
-                .thenAccept(rights -> AccessControl.refuse(rights.denial(Permission.PUSH, key)));
+    private CompletableFuture<Void> requirePermission(Client client, GroupingKey key) {
+        return AccessControl.current(reader, client, permissions -> permissions.may(Permission.PUSH, key))
+                .thenAccept(permissions -> AccessControl.refuse(permissions.denial(Permission.PUSH, key)));
     }
 
     /** Returns the result that a push would have now, and stores nothing. */
@@ -150,7 +150,7 @@ public final class PushService {
             Client client, Push push, RawBody body, Function<Command, CompletableFuture<Outcome>> append) {
         GroupingKey key = push.key();
         ParseLimits.Usage usage = limits.usageOf(client);
-        return requireRight(client, key)
+        return requirePermission(client, key)
                 .thenCompose(allowed -> body.read().get())
                 .thenCompose(bytes -> usage.parse(
                         bytes, () -> command(client, push, decode(client, bytes, body, usage::take), usage)))
@@ -225,24 +225,24 @@ public final class PushService {
 
     /** Applies pushes to a current view, and stores nothing. */
     public DryRun dryRunAll(Client client, StateView view, List<Command.Push> pushes) {
-        Permissions rights = client.permissions(view);
-        pushes.forEach(push -> AccessControl.refuse(rights.denial(Permission.PUSH, push.key())));
+        Permissions permissions = client.permissions(view);
+        pushes.forEach(push -> AccessControl.refuse(permissions.denial(Permission.PUSH, push.key())));
         StateTransition step = CommandExecutor.tried(view, new Command.PushGroups(pushes));
         return new DryRun(pushes, step.outcomes().get(0), view, step.next());
     }
 
     private CompletableFuture<MultiPush> commands(
             Client client, RawBody body, MultiPushItem.Reader parts, ParseLimits.Usage usage) {
-        return AccessControl.current(reader, client, rights -> rights.mayAll(Permission.PUSH))
-                .thenCompose(rights -> {
-                    AccessControl.refuse(rights.denialForAny(Permission.PUSH));
+        return AccessControl.current(reader, client, permissions -> permissions.mayAll(Permission.PUSH))
+                .thenCompose(permissions -> {
+                    AccessControl.refuse(permissions.denialForAny(Permission.PUSH));
                     return body.read()
                             .get()
                             .thenCompose(bytes -> usage.parse(
                                     bytes,
                                     () -> MultiPush.of(
                                             read(parts, decode(client, bytes, body, usage::takeBody)),
-                                            part -> commandOfPart(client, rights, part, usage))));
+                                            part -> commandOfPart(client, permissions, part, usage))));
                 });
     }
 
@@ -254,9 +254,9 @@ public final class PushService {
         }
     }
 
-    private Command commandOfPart(Client client, Permissions rights, MultiPushItem part, ParseLimits.Usage usage) {
+    private Command commandOfPart(Client client, Permissions permissions, MultiPushItem part, ParseLimits.Usage usage) {
         // The right comes first, so that no other refusal is listed under the job of somebody else.
-        RefusedPush.keyOf(part.labels()).ifPresent(key -> AccessControl.refuse(rights.denial(Permission.PUSH, key)));
+        RefusedPush.keyOf(part.labels()).ifPresent(key -> AccessControl.refuse(permissions.denial(Permission.PUSH, key)));
         Push push = part.checked(settings.names());
         usage.take(part.body().length);
         return command(client, push, PushBody.of(part.body()), usage);
@@ -275,8 +275,8 @@ public final class PushService {
         return AccessControl.current(
                         reader,
                         client,
-                        rights -> rights.denialForAny(Permission.PUSH).isEmpty())
-                .thenAccept(rights -> AccessControl.refuse(rights.denialForAny(Permission.PUSH)))
+                        permissions -> permissions.denialForAny(Permission.PUSH).isEmpty())
+                .thenAccept(permissions -> AccessControl.refuse(permissions.denialForAny(Permission.PUSH)))
                 .thenCompose(allowed -> body.read().get())
                 .thenCompose(bytes -> usage.parse(
                         bytes, () -> resources(client, encoding, decode(client, bytes, body, usage::takeBody), usage)))
@@ -313,7 +313,7 @@ public final class PushService {
     }
 
     private CompletableFuture<ExportResult> store(Client client, ResourceExport resource) {
-        return requireRight(client, resource.key())
+        return requirePermission(client, resource.key())
                 .thenCompose(allowed -> resource.store(command -> appender.append(client, command)))
                 .exceptionally(resource::refusedAsAWhole)
                 .thenCompose(result -> refusals.recordResource(client, result));

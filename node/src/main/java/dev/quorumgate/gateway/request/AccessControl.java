@@ -27,9 +27,9 @@ public final class AccessControl {
     }
 
     /** Returns the part of a view for which the client has a right. Refuses the request if it has that right nowhere. */
-    public static StateView permitted(Permissions client, StateView view, Permission right) {
-        refuse(client.denialForAny(right));
-        return view.permitted(client, right);
+    public static StateView permitted(Permissions client, StateView view, Permission permission) {
+        refuse(client.denialForAny(permission));
+        return view.permitted(client, permission);
     }
 
     /** Returns the reports with the refused pushes to groups that the client may scrape. */

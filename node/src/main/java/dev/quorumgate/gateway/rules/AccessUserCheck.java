@@ -67,8 +67,8 @@ public record AccessUserCheck(List<String> users) {
         List<String> unnamed =
                 logins.users().stream().filter(user -> !users.contains(user)).toList();
         boolean hasEveryone = users.contains(Grant.EVERYONE);
-        String rights = hasEveryone ? "only the permissions of '*'" : "403 for each request";
-        String withoutEntry = quoted(unnamed) + (unnamed.size() == 1 ? " gets " : " get ") + rights;
+        String permissions = hasEveryone ? "only the permissions of '*'" : "403 for each request";
+        String withoutEntry = quoted(unnamed) + (unnamed.size() == 1 ? " gets " : " get ") + permissions;
         if (unknown.isEmpty()) {
             return unnamed.isEmpty() || hasEveryone
                     ? Optional.empty()
@@ -79,7 +79,7 @@ public record AccessUserCheck(List<String> users) {
             String advice = logins.asksForCertificates()
                     ? "set client_auth_type to RequireAndVerifyClientCert or VerifyClientCertIfGiven"
                     : "start each node with a --web.config.file that has the users of the access section";
-            return Optional.of(new Problem(members, true, cause + ", and every client gets " + rights, advice));
+            return Optional.of(new Problem(members, true, cause + ", and every client gets " + permissions, advice));
         }
         return Optional.of(new Problem(
                 members,

@@ -266,21 +266,21 @@ public final class RulesParser {
     }
 
     private static Grant grant(YamlMapping entry) {
-        List<YamlMapping.Text> rights = oneOrMore(entry, MAY);
+        List<YamlMapping.Text> permissions = oneOrMore(entry, MAY);
         if (entry.has(MATCH) && RULE_KEYS.stream().filter(entry::has).count() > 1 && !entry.has(USER)) {
             entry.refuse(MATCH, "this rule is under 'access:'; move it to the 'rules:' list");
         } else if (entry.allowOnly(List.of(USER, MATCH, MAY))) {
             if (!entry.has(USER)) {
                 entry.refuse(USER, "this key is required; '*' stands for all clients");
             }
-            if (rights.isEmpty()) {
+            if (permissions.isEmpty()) {
                 entry.refuse(MAY, "expected at least one of " + RuleValueParser.words(Permission.class));
             }
         }
         return new Grant(
                 entry.text(USER).map(YamlMapping.Text::value).orElse(""),
                 selector(entry),
-                rights.stream()
+                permissions.stream()
                         .flatMap(text -> RuleValueParser.choice(text, Permission.class).stream())
                         .distinct()
                         .toList());

@@ -26,10 +26,10 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.C
 
     @Override
     public Outcome request(Command.Request request) {
-        Permissions rights = Permissions.of(entry.groups().rules().document(), request.userNames())
+        Permissions permissions = Permissions.of(entry.groups().rules().document(), request.userNames())
                 .with(entry.groups().matching());
-        Caller client = new Caller(caller.sequence(), rights, request.userNames(), request.idempotencyKey());
-        Optional<String> denial = request.command().match(new AccessCheck(rights, entry.work()));
+        Caller client = new Caller(caller.sequence(), permissions, request.userNames(), request.idempotencyKey());
+        Optional<String> denial = request.command().match(new AccessCheck(permissions, entry.work()));
         return denial.isPresent() ? Outcome.Rejected.denied(denial.get()) : execute(entry, client, request.command());
     }
 

@@ -50,7 +50,7 @@ final class DeletionExecutor {
 
     Outcome one(GroupingKey key) {
         Group group = delta.group(key);
-        runs.deletedByPath(key, group, caller.rights());
+        runs.deletedByPath(key, group, caller.permissions());
         return group == null
                 ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key))))
                 : atOnce(List.of(group));
@@ -64,7 +64,7 @@ final class DeletionExecutor {
                 return false;
             }
             work.spendExcused(1, 0);
-            if (caller.rights().may(Permission.DELETE, each)) {
+            if (caller.permissions().may(Permission.DELETE, each)) {
                 permitted.add(each);
             }
             return ++seen[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
@@ -79,7 +79,7 @@ final class DeletionExecutor {
         int done = 0;
         for (; done < command.keys().size() && !work.hasUsed(pauseAt(isContinued)); done++) {
             GroupingKey key = command.keys().get(done);
-            Optional<String> denial = caller.rights().denial(Permission.DELETE, key);
+            Optional<String> denial = caller.permissions().denial(Permission.DELETE, key);
             if (denial.isPresent()) {
                 return Outcome.Rejected.denied(denial.get());
             }
@@ -114,7 +114,7 @@ final class DeletionExecutor {
                 command.expectedCount().isPresent() ? count(command.selector(), seenSequence) : OptionalLong.empty();
         return matching.isPresent() && !matching.equals(command.expectedCount())
                 ? new Outcome.UnexpectedCount(matching.getAsLong())
-                : begin(command.selector(), caller.rights(), seenSequence);
+                : begin(command.selector(), caller.permissions(), seenSequence);
     }
 
     /** Returns the number of matching groups; empty if it takes too long. The node of the client has counted them a moment ago. */
@@ -125,7 +125,7 @@ final class DeletionExecutor {
                         selector,
                         GroupScan.FIRST,
                         group -> group.since() <= seenSequence,
-                        group -> count[0] += caller.rights().may(Permission.DELETE, group.key()) ? 1 : 0);
+                        group -> count[0] += caller.permissions().may(Permission.DELETE, group.key()) ? 1 : 0);
         return paused.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
     }
 
@@ -135,7 +135,7 @@ final class DeletionExecutor {
         try {
             matching = new Selection(command.selector(), command.stepsMax())
                     .from(delta.byKey()).stream()
-                            .filter(group -> caller.rights().may(Permission.DELETE, group.key()))
+                            .filter(group -> caller.permissions().may(Permission.DELETE, group.key()))
                             .toList();
         } catch (SelectorTooExpensiveException e) {
             return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
@@ -252,7 +252,7 @@ final class DeletionExecutor {
         Group group = delta.group(key);
         if (group != null && group.pushSequence() <= result.id()) {
             remove(group);
-            runs.deleted(key, any -> true, caller.rights(), result.id());
+            runs.deleted(key, any -> true, caller.permissions(), result.id());
         }
     }
 

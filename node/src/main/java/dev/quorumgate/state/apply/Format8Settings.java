@@ -18,7 +18,7 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
     /** The settings apply to the whole job, so they could silence the alerts of another team. */
     private boolean mayPushToAll() {
         List<GroupingKey> keys = new ArrayList<>();
-        if (!caller.rights().mayAll(Permission.PUSH)) {
+        if (!caller.permissions().mayAll(Permission.PUSH)) {
             entry.history().ledgers().of(key.job()).description().ifPresent(known -> keys.add(known.key()));
             entry.groups()
                     .byKey()
@@ -27,7 +27,7 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
                             (each, group) ->
                                     each.job().equals(key.job()) && keys.add(each) && keys.size() < GROUPS_CHECKED_MAX);
         }
-        return keys.stream().allMatch(each -> caller.rights().may(Permission.PUSH, each));
+        return keys.stream().allMatch(each -> caller.permissions().may(Permission.PUSH, each));
     }
 
     /** Stores the settings of the ping, or returns why it cannot. */

@@ -129,7 +129,7 @@ final class PingExecutor {
     private boolean mayPushToCheck(JobSettings sent) {
         List<String> runLabels = sent.runLabels().orElse(List.of());
         return runLabels.isEmpty()
-                || caller.rights().selectors(Permission.PUSH).stream()
+                || caller.permissions().selectors(Permission.PUSH).stream()
                         .anyMatch(grant ->
                                 grant.matchers().stream().noneMatch(matcher -> runLabels.contains(matcher.name()))
                                         && delta.matching().matches(grant, ping.key()));

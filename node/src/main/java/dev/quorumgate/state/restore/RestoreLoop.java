@@ -26,7 +26,7 @@ final class RestoreLoop {
         int done = 0;
         for (; done < keys.size() && !entry.work().hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
             GroupingKey key = keys.get(done);
-            Optional<String> denial = caller.rights().denial(Permission.DELETE, key);
+            Optional<String> denial = caller.permissions().denial(Permission.DELETE, key);
             if (denial.isPresent()) {
                 return Outcome.Rejected.denied(denial.get());
             }

@@ -45,9 +45,9 @@ public final class Permissions {
     }
 
     /** Returns one right for the groups that {@link #selectors} has described, whatever the rules are now. */
-    public static Permissions of(Permission right, List<GroupSelector> selectors) {
+    public static Permissions of(Permission permission, List<GroupSelector> selectors) {
         List<Grant> grants = selectors.stream()
-                .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(right)))
+                .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(permission)))
                 .toList();
         return new Permissions(new Rules("", List.of(), grants), List.of(), grants, SelectorMatcher.DIRECT);
     }
@@ -58,17 +58,17 @@ public final class Permissions {
     }
 
     /** Returns the selectors of the groups for which the client has a right. */
-    public List<GroupSelector> selectors(Permission right) {
+    public List<GroupSelector> selectors(Permission permission) {
         return grants.stream()
-                .filter(grant -> grant.gives(right))
+                .filter(grant -> grant.gives(permission))
                 .map(Grant::selector)
                 .toList();
     }
 
-    public boolean may(Permission right, GroupingKey key) {
+    public boolean may(Permission permission, GroupingKey key) {
         boolean isTooLong = rules.tooLong(key).isPresent();
         for (Grant grant : grants) {
-            if (grant.gives(right)
+            if (grant.gives(permission)
                     && !(isTooLong && grant.selector().programSize() > 0)
                     && matching.matches(grant.selector(), key)) {
                 return true;
@@ -78,18 +78,18 @@ public final class Permissions {
     }
 
     /** Returns whether the client has a right without any matcher. */
-    public boolean mayAll(Permission right) {
+    public boolean mayAll(Permission permission) {
         return grants.stream()
                 .anyMatch(grant ->
-                        grant.gives(right) && grant.selector().matchers().isEmpty());
+                        grant.gives(permission) && grant.selector().matchers().isEmpty());
     }
 
     /** Returns the text of the refusal; empty if the client has the right for this group. */
-    public Optional<String> denial(Permission right, GroupingKey key) {
-        return may(right, key)
+    public Optional<String> denial(Permission permission, GroupingKey key) {
+        return may(permission, key)
                 ? Optional.empty()
                 : lacks(
-                        right,
+                        permission,
                         " for group " + Utf16.cut(key.toString(), SHOWN_MAX)
                                 + rules.tooLong(key)
                                         .map(why -> " (" + why + ")")
@@ -97,20 +97,20 @@ public final class Permissions {
     }
 
     /** Like {@link #denial}, for a request that concerns all groups or the node. */
-    public Optional<String> denialForAll(Permission right) {
-        return mayAll(right) ? Optional.empty() : lacks(right, " for all groups");
+    public Optional<String> denialForAll(Permission permission) {
+        return mayAll(permission) ? Optional.empty() : lacks(permission, " for all groups");
     }
 
     /** Like {@link #denial}, for a request that is narrowed to the permitted groups. */
-    public Optional<String> denialForAny(Permission right) {
-        return grants.stream().anyMatch(grant -> grant.gives(right)) ? Optional.empty() : lacks(right, "");
+    public Optional<String> denialForAny(Permission permission) {
+        return grants.stream().anyMatch(grant -> grant.gives(permission)) ? Optional.empty() : lacks(permission, "");
     }
 
-    private Optional<String> lacks(Permission right, String where) {
+    private Optional<String> lacks(Permission permission, String where) {
         return Optional.of((userNames.isEmpty()
                         ? "an anonymous client (the node has checked no password or certificate)"
                         : "user \"" + userNames.get(0) + "\"")
-                + " lacks the right \"" + right.word() + "\"" + where
+                + " lacks the right \"" + permission.word() + "\"" + where
                 + "; an operator can grant it in the access section of the rules");
     }
 }

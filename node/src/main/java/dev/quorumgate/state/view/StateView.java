@@ -157,8 +157,8 @@ public final class StateView {
     }
 
     /** Returns the part of this view for which a client has a right. It is only for reading: commands must not be applied to it. */
-    public StateView permitted(Permissions client, Permission right) {
-        return client.mayAll(right) ? this : FilteredView.of(this, key -> client.may(right, key));
+    public StateView permitted(Permissions client, Permission permission) {
+        return client.mayAll(permission) ? this : FilteredView.of(this, key -> client.may(permission, key));
     }
 
     /** Returns whether this is a {@linkplain #permitted part} of a view. Then {@link #byName} also has keys that {@link #byKey} lacks. */

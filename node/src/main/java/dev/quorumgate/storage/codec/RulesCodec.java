@@ -38,7 +38,7 @@ public final class RulesCodec {
             encoded.addAccessBuilder()
                     .setUser(grant.user())
                     .addAllMatchers(SelectorCodec.encode(grant.selector()))
-                    .addAllRights(grant.rights().stream().map(Permission::name).toList());
+                    .addAllRights(grant.permissions().stream().map(Permission::name).toList());
         }
         return encoded.build();
     }

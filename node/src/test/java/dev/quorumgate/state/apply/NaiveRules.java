@@ -180,16 +180,16 @@ final class NaiveRules {
         return rules.list().stream().filter(rule -> Selectors.matches(rule.selector(), key));
     }
 
-    private boolean may(String user, Permission right, GroupingKey key) {
-        return scopes(user, right).stream().anyMatch(selector -> Selectors.matches(selector, key));
+    private boolean may(String user, Permission permission, GroupingKey key) {
+        return scopes(user, permission).stream().anyMatch(selector -> Selectors.matches(selector, key));
     }
 
-    private List<GroupSelector> scopes(String user, Permission right) {
+    private List<GroupSelector> scopes(String user, Permission permission) {
         return user.isEmpty() || rules.access().isEmpty()
                 ? List.of(GroupSelector.ALL)
                 : rules.access().stream()
                         .filter(grant -> List.of(user, "*").contains(grant.user())
-                                && !Collections.disjoint(grant.rights(), List.of(right, Permission.ADMIN)))
+                                && !Collections.disjoint(grant.permissions(), List.of(permission, Permission.ADMIN)))
                         .map(Grant::selector)
                         .toList();
     }

@@ -75,7 +75,7 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
         if (!users.isEmpty()) {
             checkLogin(job, where, findings);
         } else if (!job.hasCertificate()) {
-            checkRight(job, List.of(), where, findings);
+            checkPermission(job, List.of(), where, findings);
         }
     }
 
@@ -90,11 +90,11 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
         } else if (user.isPresent() && !users.contains(user.get())) {
             findings.error(CHECK, where, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH);
         } else {
-            user.ifPresent(name -> checkRight(job, List.of(name), where, findings));
+            user.ifPresent(name -> checkPermission(job, List.of(name), where, findings));
         }
     }
 
-    private void checkRight(ScrapeJob job, List<String> userNames, String where, Findings findings) {
+    private void checkPermission(ScrapeJob job, List<String> userNames, String where, Findings findings) {
         Permissions permissions = Permissions.of(rules, userNames);
         String client = userNames.isEmpty() ? "an anonymous client" : "the user \"" + userNames.get(0) + "\"";
         String advice = "add {user: '" + (userNames.isEmpty() ? "*" : userNames.get(0))

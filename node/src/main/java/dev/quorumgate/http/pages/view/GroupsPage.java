@@ -27,7 +27,7 @@ import java.util.Set;
  * @param stored number of groups in the store
  * @param series number of series in the store
  * @param mayDelete whether this node allows deleting all groups found
- * @param hasRightToDelete whether the rules allow the user that
+ * @param hasPermissionToDelete whether the rules allow the user that
  */
 public record GroupsPage(
         GroupFilter filter,
@@ -39,7 +39,7 @@ public record GroupsPage(
         long stored,
         long series,
         boolean mayDelete,
-        boolean hasRightToDelete) {
+        boolean hasPermissionToDelete) {
     /** The maximum length of a label in the list. */
     public static final int VALUE_LENGTH_MAX = 160;
 
