@@ -45,7 +45,7 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         Certificates certificates = Certificates.make(run.folder("tls"), "node");
         Path config = Files.writeString(
                 run.folder("tls").resolve("web.yml"), "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
-        return start(run, 1, Setup.DEFAULT, Subject.trusting(certificates.authority()), "--web.config.file=" + config);
+        return start(run, 1, Setup.DEFAULT, Subject.trusting(certificates.ca()), "--web.config.file=" + config);
     }
 
     @Override

@@ -113,7 +113,7 @@ public final class TrainingRun {
                 || Cli.run(List.of("tls", "node", "localhost", "--dir=" + folder), printer, printer) != 0) {
             throw new IOException(output.toString());
         }
-        return CaCertificates.clientContext(PemFiles.certificates(folder.resolve(PemFiles.AUTHORITIES)))
+        return CaCertificates.clientContext(PemFiles.certificates(folder.resolve(PemFiles.CA_CERTS)))
                 .getSocketFactory();
     }
 

@@ -64,7 +64,7 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
         cluster.adminTls().ifPresent(files -> {
             flags.put(Flag.ADMIN_TLS_CERT_FILE.flagName(), files.certificate().toString());
             flags.put(Flag.ADMIN_TLS_KEY_FILE.flagName(), files.key().toString());
-            flags.put(Flag.ADMIN_TLS_CA_FILE.flagName(), files.authorities().toString());
+            flags.put(Flag.ADMIN_TLS_CA_FILE.flagName(), files.caCerts().toString());
         });
         if (web.systemdSocket()) {
             flags.put(Flag.WEB_LISTEN_ADDRESS.flagName(), "");

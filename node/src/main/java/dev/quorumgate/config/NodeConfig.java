@@ -137,7 +137,7 @@ public record NodeConfig(
     public record Backups(Path folder, Duration interval, int keep) {}
 
     /** PEM files for mutual TLS. */
-    public record TlsFiles(Path certificate, Path key, Path authorities) {}
+    public record TlsFiles(Path certificate, Path key, Path caCerts) {}
 
     /**
      * Pushes.

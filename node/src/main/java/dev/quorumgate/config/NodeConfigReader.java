@@ -77,7 +77,7 @@ public final class NodeConfigReader {
                 .map(own -> new NodeConfig.TlsFiles(
                         root.resolve(own.certificate()),
                         root.resolve(own.key()),
-                        root.resolve(adminTls().orElse(own).authorities())));
+                        root.resolve(adminTls().orElse(own).caCerts())));
     }
 
     LocalService.MemberSettings readServiceMember() {
@@ -330,19 +330,19 @@ public final class NodeConfigReader {
         return Optional.of(new NodeConfig.TlsFiles(
                 optionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(folder.certificate()),
                 optionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(folder.key()),
-                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(folder.authorities())));
+                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(folder.caCerts())));
     }
 
     /** Either all three files or none. An empty value, as of an unset variable, is a mistake. */
-    private Optional<NodeConfig.TlsFiles> tlsFiles(Flag certificate, Flag key, Flag authorities) {
-        List<Flag> flags = List.of(certificate, key, authorities);
+    private Optional<NodeConfig.TlsFiles> tlsFiles(Flag certificate, Flag key, Flag caCerts) {
+        List<Flag> flags = List.of(certificate, key, caCerts);
         if (flags.stream().noneMatch(values::isGiven)) {
             return Optional.empty();
         }
         flags.stream()
                 .filter(flag -> values.get(flag).isEmpty())
                 .forEach(flag -> problems.add(flag, "also required: TLS between nodes needs all three files"));
-        return Optional.of(new NodeConfig.TlsFiles(path(certificate), path(key), path(authorities)));
+        return Optional.of(new NodeConfig.TlsFiles(path(certificate), path(key), path(caCerts)));
     }
 
     private Optional<Path> optionalPath(Flag flag) {

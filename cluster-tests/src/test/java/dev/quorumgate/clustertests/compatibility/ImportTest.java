@@ -160,20 +160,20 @@ public class ImportTest {
         Path right = Files.writeString(folder.resolve("right"), "secret\n");
         Path wrong = Files.writeString(folder.resolve("wrong"), "guess\n");
         String url = "https://" + Pushgateway.launch(run, "secured", "--web.config.file=" + folder.resolve("web.yml"));
-        String authority = "--source-ca-file=" + certificates.authority();
+        String ca = "--source-ca-file=" + certificates.ca();
         Cli cli = run.cluster().nodes(1).start().cli();
 
         Waiting.until(
                 "the Pushgateway lets the right one in",
-                () -> cli.run("import", url, authority, "--user=someone", "--password-file=" + right)
+                () -> cli.run("import", url, ca, "--user=someone", "--password-file=" + right)
                                 .exitCode()
                         == 0);
 
         assertThat(cli.run("import", url, "--user=someone", "--password-file=" + right))
                 .satisfies(result -> ends(result, 7, "--source-ca-file"));
-        assertThat(cli.run("import", url, authority, "--user=someone", "--password-file=" + wrong))
+        assertThat(cli.run("import", url, ca, "--user=someone", "--password-file=" + wrong))
                 .satisfies(result -> ends(result, 7, "401", "--password-file"));
-        assertThat(cli.run("import", url.replace("://", "://a:b@"), authority))
+        assertThat(cli.run("import", url.replace("://", "://a:b@"), ca))
                 .satisfies(result -> ends(result, 2, "--password-file"));
     }
 

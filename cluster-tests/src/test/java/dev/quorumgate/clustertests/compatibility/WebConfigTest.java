@@ -130,7 +130,7 @@ class WebConfigTest {
                         .split("```(text)?\n", 3)[1]
                         .replace(
                                 "/etc/ssl/gateway-ca.crt",
-                                certificates.authority().toString()));
+                                certificates.ca().toString()));
         URI url = URI.create("https://" + node.address().http());
         List<String> ping = List.of("curl", "-fsS", "-K", curlFile.toString(), url + "/ping/job/backup/3");
         Waiting.until(

@@ -292,7 +292,7 @@ class BalancerTest {
         startNodeWithTls(run, folder, address, grpc);
         List<String> nodes = List.of(address.http(), address.http(), address.http());
         Path client = folder.resolve("clients/balancer");
-        record Setting(String title, String authority, String name, boolean hasCertificate, boolean works) {}
+        record Setting(String title, String ca, String name, boolean hasCertificate, boolean works) {}
 
         for (Setting setting : List.of(
                 new Setting("right", "nodes", "quorumgate", true, true),
@@ -300,8 +300,8 @@ class BalancerTest {
                 new Setting("wrong-authority", "clients", "quorumgate", true, false),
                 new Setting("wrong-name", "nodes", "host2", true, false),
                 new Setting("no-certificate", "nodes", "quorumgate", false, false))) {
-            Path authority = folder.resolve(setting.authority()).resolve("ca.crt");
-            List<String> variables = new ArrayList<>(List.of("NODES_CA=" + authority, "QUORUMGATE_GRPC_1=" + grpc));
+            Path ca = folder.resolve(setting.ca()).resolve("ca.crt");
+            List<String> variables = new ArrayList<>(List.of("NODES_CA=" + ca, "QUORUMGATE_GRPC_1=" + grpc));
             if (!setting.name().equals("quorumgate")) {
                 variables.add("NODES_NAME=" + setting.name());
             }
@@ -315,7 +315,7 @@ class BalancerTest {
                     "nginx-" + setting.title(),
                     nodes,
                     text -> text.replaceAll(setting.hasCertificate() ? "#(tls|client) " : "#tls ", "")
-                            .replace("/etc/nginx/quorumgate/ca.crt", authority.toString())
+                            .replace("/etc/nginx/quorumgate/ca.crt", ca.toString())
                             .replace("/etc/nginx/quorumgate", client.toString())
                             .replace("_ssl_name quorumgate", "_ssl_name " + setting.name())
                             .replace("listen 4317", "listen " + nginxGrpc)

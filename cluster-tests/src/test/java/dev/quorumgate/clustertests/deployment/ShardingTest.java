@@ -58,7 +58,7 @@ class ShardingTest {
         Path configuration = Files.writeString(
                 run.folder("prometheus").resolve("prometheus.yml"),
                 between(guide, "```yaml\n", "```").replace(": 1m", ": 2s")
-                        + "    scheme: https\n    tls_config: {ca_file: " + tls.authority() + "}\n");
+                        + "    scheme: https\n    tls_config: {ca_file: " + tls.ca() + "}\n");
         Prometheus prometheus = Prometheus.start(
                 run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
         Waiting.until(
@@ -84,7 +84,7 @@ class ShardingTest {
 
     private static String startRouter(TestRun run, String guide, Certificates tls) throws Exception {
         Path directory = run.folder("router");
-        Files.copy(tls.authority(), directory.resolve("gateway-ca.crt"));
+        Files.copy(tls.ca(), directory.resolve("gateway-ca.crt"));
         Files.writeString(
                 directory.resolve("gateway.pem"),
                 Files.readString(tls.certificate("gateway")) + Files.readString(tls.key("gateway")));
@@ -110,7 +110,7 @@ class ShardingTest {
                 "--interface",
                 CLIENT,
                 "--cacert",
-                tls.authority().toString(),
+                tls.ca().toString(),
                 "-X",
                 method,
                 "--data-binary",

@@ -67,7 +67,7 @@ final class SickCluster {
                             "--web.config.file=" + Files.writeString(webConfig(node), WEB_CONFIG),
                             "--cluster.tls-cert-file=" + certificates.certificate(node),
                             "--cluster.tls-key-file=" + certificates.key(node),
-                            "--cluster.tls-ca-file=" + certificates.authority());
+                            "--cluster.tls-ca-file=" + certificates.ca());
         }
         cluster = builder.build();
         // With all names in each certificate, it is the member that notices a wrong address, and not TLS.
@@ -121,7 +121,7 @@ final class SickCluster {
 
     Cli cli(ClusterNode asked) {
         return Cli.of(run, List.of(asked.address().admin()))
-                .with("QUORUMGATE_TLS_CA_FILE", certificates.authority().toString())
+                .with("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
                 .with(
                         "QUORUMGATE_TLS_CERT_FILE",
                         certificates.certificate(OPERATOR).toString())

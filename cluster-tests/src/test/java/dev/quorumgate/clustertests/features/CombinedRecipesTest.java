@@ -74,7 +74,7 @@ class CombinedRecipesTest {
     void startGateway(TestRun testRun) throws Exception {
         run = testRun;
         directory = run.folder("files");
-        ca = Certificates.make(directory, "node").authority();
+        ca = Certificates.make(directory, "node").ca();
         Path web = write("web.yml", """
                 tls_server_config: {cert_file: node.crt, key_file: node.key}
                 basic_auth_users: {batch: %1$s, prometheus: %1$s, admin: %1$s}

@@ -67,7 +67,7 @@ public final class Certificates {
         Shell.require(List.of("sh", "-ec", script, "sh", folder.toString(), name, date));
     }
 
-    public Path authority() {
+    public Path ca() {
         return folder.resolve("ca.crt");
     }
 

@@ -105,15 +105,15 @@ class BurstTest {
         cluster.all().forEach(node -> node.log().awaitSaying("is ready"));
         List<String> nodes =
                 cluster.all().stream().map(node -> node.address().http()).toList();
-        Path authority = tls.resolve("ca.crt");
+        Path ca = tls.resolve("ca.crt");
         Gateway balancer = program.equals("haproxy")
-                ? Balancers.startHaProxy(run, program, nodes, "", hasTls ? List.of("NODES_CA=" + authority) : List.of())
+                ? Balancers.startHaProxy(run, program, nodes, "", hasTls ? List.of("NODES_CA=" + ca) : List.of())
                         .gateway()
                 : Balancers.startNginx(
                         run,
                         program,
                         nodes,
-                        text -> text.replace("/etc/nginx/quorumgate/ca.crt", authority.toString())
+                        text -> text.replace("/etc/nginx/quorumgate/ca.crt", ca.toString())
                                 .replace("#tls ", hasTls ? "" : "#"));
         Waiting.until(program + " passes requests on", balancer::isReady);
         if (!pause.isZero()) {

@@ -153,7 +153,7 @@ class RecoverTest {
         String key = certificates.key("node").toString();
         TestCluster cluster = run.cluster()
                 .flags(
-                        "--cluster.tls-ca-file=" + certificates.authority(),
+                        "--cluster.tls-ca-file=" + certificates.ca(),
                         "--cluster.tls-cert-file=" + certificate,
                         "--cluster.tls-key-file=" + key)
                 .start();
@@ -168,7 +168,7 @@ class RecoverTest {
                 .contains("the cluster may be running: n1 is listening, but cannot be queried: ", "pass --tls-ca-file");
 
         Cli.Result asked = cli.with(
-                        "QUORUMGATE_TLS_CA_FILE", certificates.authority().toString())
+                        "QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
                 .with("QUORUMGATE_TLS_CERT_FILE", certificate)
                 .with("QUORUMGATE_TLS_KEY_FILE", key)
                 .run("recover", "apply", folder, "--yes");

@@ -262,7 +262,7 @@ class AlertsTest {
                 "QUORUMGATE_CLUSTER_TLS_KEY_FILE",
                 certificates.key(ComposedCluster.NODE).toString(),
                 "QUORUMGATE_CLUSTER_TLS_CA_FILE",
-                certificates.authority().toString());
+                certificates.ca().toString());
         ComposedCluster compose = ComposedCluster.create(run, Program.QUORUMGATE, environment);
         for (ClusterNode node : compose.cluster().all()) {
             certificates.add(10, node.name() + "=" + compose.host(node));

@@ -47,7 +47,7 @@ class CipherOrderTest {
                         "--otlp.grpc-listen-address=" + otlp,
                         "--cluster.tls-cert-file=" + tls.certificate("n1"),
                         "--cluster.tls-key-file=" + tls.key("n1"),
-                        "--cluster.tls-ca-file=" + tls.authority())
+                        "--cluster.tls-ca-file=" + tls.ca())
                 .build()
                 .node("n1");
         start(node);

@@ -235,7 +235,7 @@ class DoctorTest {
         String url = "https://" + node.address().http();
         Cli cli = cluster.cli();
 
-        Cli.Result trusting = cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.authority());
+        Cli.Result trusting = cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.ca());
         Cli.Result distrusting = cli.run("doctor", "--all", "--http=" + url);
         String tls = Files.readString(config);
         Map<String, String> guards = Map.of(
@@ -251,7 +251,7 @@ class DoctorTest {
                                             "doctor",
                                             "--all",
                                             "--http=" + url,
-                                            "--http-ca-file=" + certificates.authority())
+                                            "--http-ca-file=" + certificates.ca())
                                     .out())
                             .containsPattern("http +warning .*" + guard.getKey())
                             .containsPattern("certificates +\\w+ +" + url + " +CN=web: "));

@@ -253,7 +253,7 @@ class MonitoringTest {
                         name,
                         "--cluster.tls-cert-file=" + certificates.certificate(name),
                         "--cluster.tls-key-file=" + certificates.key(name),
-                        "--cluster.tls-ca-file=" + certificates.authority());
+                        "--cluster.tls-ca-file=" + certificates.ca());
             }
             long free = Files.getFileStore(run.folder("tls")).getUsableSpace();
             builder.flagsOf("n3", "--storage.reserve=" + 2 * free);
@@ -265,7 +265,7 @@ class MonitoringTest {
                     .with(
                             "QUORUMGATE_TLS_KEY_FILE",
                             certificates.key("operator").toString())
-                    .with("QUORUMGATE_TLS_CA_FILE", certificates.authority().toString());
+                    .with("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString());
             cli.applyRules(RULES);
             return new Watched(run, cluster, cli, webConfig);
         }

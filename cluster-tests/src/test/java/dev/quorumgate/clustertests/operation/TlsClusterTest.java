@@ -49,7 +49,7 @@ public class TlsClusterTest {
         TestCluster.Builder builder = run.cluster().flags("--shutdown.delay=1s");
         for (String name : NAMES) {
             give(run, name, old);
-            Files.copy(old.authority(), file(run, name, "ca.crt"));
+            Files.copy(old.ca(), file(run, name, "ca.crt"));
             builder.flagsOf(name, flagsOfPort(run, name, "cluster", "node"));
         }
         TestCluster cluster = builder.start();
@@ -58,7 +58,7 @@ public class TlsClusterTest {
         load.awaitMore(PUSHES);
         operator(cluster, old, "olga").require("status", PATIENT);
 
-        String both = Files.readString(old.authority()) + Files.readString(next.authority());
+        String both = Files.readString(old.ca()) + Files.readString(next.ca());
         for (ClusterNode node : cluster.all()) {
             Files.writeString(file(run, node.name(), "ca.crt"), both);
             awaitReloads(node, 1);
@@ -71,7 +71,7 @@ public class TlsClusterTest {
         restart(cluster.node("n3"));
         load.awaitMore(PUSHES);
         for (ClusterNode node : cluster.all()) {
-            Files.copy(next.authority(), file(run, node.name(), "ca.crt"), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(next.ca(), file(run, node.name(), "ca.crt"), StandardCopyOption.REPLACE_EXISTING);
             awaitReloads(node, 3);
         }
         // Between any two nodes there are new connections then.
@@ -120,7 +120,7 @@ public class TlsClusterTest {
             TestCluster cluster, Certificates operators, Certificates strange) throws Exception {
         Cli nobody = cluster.cli();
         Cli anonymous =
-                nobody.with("QUORUMGATE_TLS_CA_FILE", operators.authority().toString());
+                nobody.with("QUORUMGATE_TLS_CA_FILE", operators.ca().toString());
         Cli stranger = anonymous
                 .with("QUORUMGATE_TLS_CERT_FILE", strange.certificate("olga").toString())
                 .with("QUORUMGATE_TLS_KEY_FILE", strange.key("olga").toString());
@@ -172,7 +172,7 @@ public class TlsClusterTest {
         Files.copy(strange.key("n2"), file(run, changed.name(), "node.key"), StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(
                 file(run, changed.name(), "ca.crt"),
-                Files.readString(members.authority()) + Files.readString(strange.authority()));
+                Files.readString(members.ca()) + Files.readString(strange.ca()));
         changed.start();
 
         changed.log().awaitSaying("does not accept this node's certificate");
@@ -198,7 +198,7 @@ public class TlsClusterTest {
         Certificates expired = Certificates.make(run.folder("expired"), "n2");
         expired.add(-1, "n1");
         give(run, "n1", expired);
-        Files.copy(expired.authority(), file(run, "n1", "ca.crt"));
+        Files.copy(expired.ca(), file(run, "n1", "ca.crt"));
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .flagsOf("n1", flagsOfPort(run, "n1", "cluster", "node"))
@@ -287,21 +287,21 @@ public class TlsClusterTest {
     }
 
     private static String[] flagsOfPort(TestRun run, String name, String port, String file) {
-        String authority = file.equals("node") ? "ca.crt" : "admin-ca.crt";
+        String ca = file.equals("node") ? "ca.crt" : "admin-ca.crt";
         return new String[] {
             "--" + port + ".tls-cert-file=" + file(run, name, file + ".crt"),
             "--" + port + ".tls-key-file=" + file(run, name, file + ".key"),
-            "--" + port + ".tls-ca-file=" + file(run, name, authority)
+            "--" + port + ".tls-ca-file=" + file(run, name, ca)
         };
     }
 
     private static void give(TestRun run, String name, Certificates members, Certificates operators)
             throws IOException {
         give(run, name, members);
-        Files.copy(members.authority(), file(run, name, "ca.crt"));
+        Files.copy(members.ca(), file(run, name, "ca.crt"));
         Files.copy(operators.certificate(name), file(run, name, "admin.crt"));
         Files.copy(operators.key(name), file(run, name, "admin.key"));
-        Files.copy(operators.authority(), file(run, name, "admin-ca.crt"));
+        Files.copy(operators.ca(), file(run, name, "admin-ca.crt"));
     }
 
     private static void give(TestRun run, String name, Certificates certificates) throws IOException {
@@ -315,7 +315,7 @@ public class TlsClusterTest {
 
     private static Cli operator(TestCluster cluster, Certificates certificates, String name) {
         return cluster.cli()
-                .with("QUORUMGATE_TLS_CA_FILE", certificates.authority().toString())
+                .with("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
                 .with("QUORUMGATE_TLS_CERT_FILE", certificates.certificate(name).toString())
                 .with("QUORUMGATE_TLS_KEY_FILE", certificates.key(name).toString());
     }

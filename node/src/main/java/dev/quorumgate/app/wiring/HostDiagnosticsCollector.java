@@ -111,7 +111,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     private void read(String use, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
         Path file = files.certificate();
         try {
-            CertificateChain path = CertificateChain.of(PemFiles.certificates(file), PemFiles.certificates(files.authorities()));
+            CertificateChain path = CertificateChain.of(PemFiles.certificates(file), PemFiles.certificates(files.caCerts()));
             String host = config.cluster().self().host();
             boolean isForHost = Member.isLoopback(host) || AlternativeNames.isFor(path.leaf(), host);
             certificates.add(certificate(use, file.toString(), path, isForHost ? "" : host));

@@ -56,7 +56,7 @@ public final class NodeTls implements Closeable {
     private static ReloadingTls opened(String flag, NodeConfig.TlsFiles files, String host) throws IOException {
         ReloadingTls tls;
         try {
-            tls = ReloadingTls.open(new PemFiles(files.certificate(), files.key(), files.authorities()));
+            tls = ReloadingTls.open(new PemFiles(files.certificate(), files.key(), files.caCerts()));
         } catch (IOException e) {
             throw new IOException(flag + ": " + e.getMessage(), e);
         }

@@ -20,9 +20,9 @@ public final class CaCertificates {
     private CaCertificates() {}
 
     /** Trust of a client in servers whose certificates are signed by these authorities. */
-    public static SSLContext clientContext(List<X509Certificate> authorities) throws GeneralSecurityException {
+    public static SSLContext clientContext(List<X509Certificate> caCerts) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {trustManager(authorities)}, null);
+        context.init(null, new TrustManager[] {trustManager(caCerts)}, null);
         return context;
     }
 
@@ -34,19 +34,19 @@ public final class CaCertificates {
         }
     }
 
-    /** @param authorities those of the system when empty */
-    static X509ExtendedTrustManager trustManager(List<X509Certificate> authorities) throws GeneralSecurityException {
+    /** @param caCerts those of the system when empty */
+    static X509ExtendedTrustManager trustManager(List<X509Certificate> caCerts) throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try {
             store.load(null, null);
         } catch (IOException e) {
             throw new GeneralSecurityException("cannot create an empty key store", e);
         }
-        for (X509Certificate authority : authorities) {
-            store.setCertificateEntry("authority-" + store.size(), authority);
+        for (X509Certificate ca : caCerts) {
+            store.setCertificateEntry("authority-" + store.size(), ca);
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(authorities.isEmpty() ? null : store);
+        factory.init(caCerts.isEmpty() ? null : store);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 }

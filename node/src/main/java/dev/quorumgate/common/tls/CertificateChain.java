@@ -25,18 +25,18 @@ public record CertificateChain(List<X509Certificate> certificates) {
     /**
      * The best path at this moment. Another one may take over when it expires.
      *
-     * @param authorities the trusted CAs; those of the system if empty
+     * @param caCerts the trusted CAs; those of the system if empty
      */
-    public static CertificateChain of(List<X509Certificate> chain, List<X509Certificate> authorities) {
+    public static CertificateChain of(List<X509Certificate> chain, List<X509Certificate> caCerts) {
         // Loading the system's CAs takes time, and a lone certificate does not need them.
         List<X509Certificate> trusted =
-                authorities.isEmpty() && chain.size() > 1 ? CaCertificates.OF_SYSTEM.get() : authorities;
+                caCerts.isEmpty() && chain.size() > 1 ? CaCertificates.OF_SYSTEM.get() : caCerts;
         return to(trusted.stream().map(X509Certificate::getSubjectX500Principal).toList(), chain);
     }
 
     /** Follows the chain until it reaches one of these CAs, a root, or its end. */
-    public static CertificateChain to(List<X500Principal> authorities, List<X509Certificate> chain) {
-        Set<X500Principal> anchors = new HashSet<>(authorities);
+    public static CertificateChain to(List<X500Principal> caCerts, List<X509Certificate> chain) {
+        Set<X500Principal> anchors = new HashSet<>(caCerts);
         Instant now = Instant.now();
         Comparator<X509Certificate> preference = Comparator.comparing(
                         (X509Certificate each) -> new CertificateChain(List.of(each)).isValidAt(now))
@@ -63,7 +63,7 @@ public record CertificateChain(List<X509Certificate> certificates) {
     }
 
     /** The CA at which the path ends. */
-    public X500Principal authority() {
+    public X500Principal ca() {
         return certificates.get(certificates.size() - 1).getIssuerX500Principal();
     }
 

@@ -22,9 +22,9 @@ final class CertificateErrors {
      *
      * @param chain with the certificate itself first
      * @param host that it should be valid for; empty if it does not matter
-     * @param authorities file with the authorities that should have signed it
+     * @param caCerts file with the authorities that should have signed it
      */
-    static String refusal(X509Certificate[] chain, CertificateException failure, String host, Path authorities) {
+    static String refusal(X509Certificate[] chain, CertificateException failure, String host, Path caCerts) {
         String name = name(chain[0]);
         Instant now = Instant.now();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -40,7 +40,7 @@ final class CertificateErrors {
             if (cause instanceof CertPathBuilderException) {
                 return "the certificate of " + name + ", issued by "
                         + chain[chain.length - 1].getIssuerX500Principal().getName() + ", is not signed by a CA in '"
-                        + authorities + "'";
+                        + caCerts + "'";
             }
         }
         String message = String.valueOf(failure.getMessage());

@@ -24,12 +24,12 @@ public final class ClientTrustManager extends TrustManagerAdapter {
     /**
      * Accepts certificates that an authority has signed.
      *
-     * @param authorities those of the system if empty
+     * @param caCerts those of the system if empty
      * @param allowedNames the certificate must have one of these names (DNS, e-mail, IP or URI); any if empty
      */
-    public static ClientTrustManager verifying(List<X509Certificate> authorities, Collection<String> allowedNames)
+    public static ClientTrustManager verifying(List<X509Certificate> caCerts, Collection<String> allowedNames)
             throws GeneralSecurityException {
-        return new ClientTrustManager(Optional.of(CaCertificates.trustManager(authorities)), allowedNames);
+        return new ClientTrustManager(Optional.of(CaCertificates.trustManager(caCerts)), allowedNames);
     }
 
     /** Accepts any certificate with one of these names, or every certificate if empty, no matter who has signed it. */

@@ -16,17 +16,17 @@ public record MutualTls(X509ExtendedKeyManager keys, PeerTrustManager trust) {
     /**
      * For a short-lived client.
      *
-     * @param authorities PEM file
+     * @param caCerts PEM file
      * @param certificate with its key; without it, the client shows no certificate
      * @throws IOException if a file is unusable
      */
-    public static MutualTls ofClient(Path authorities, Optional<Pair> certificate) throws IOException {
+    public static MutualTls ofClient(Path caCerts, Optional<Pair> certificate) throws IOException {
         X509ExtendedKeyManager keys = new AdvancedTlsX509KeyManager();
         if (certificate.isPresent()) {
             Pair files = certificate.get();
             keys = PemFiles.credentials(files.certificate(), files.key()).keyManager();
         }
-        PeerTrustManager.AuthorityFile file = PeerTrustManager.AuthorityFile.read(authorities);
+        PeerTrustManager.CaFile file = PeerTrustManager.CaFile.read(caCerts);
         return new MutualTls(keys, PeerTrustManager.in(() -> file));
     }
 

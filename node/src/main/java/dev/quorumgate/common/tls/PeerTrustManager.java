@@ -22,28 +22,28 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * handshake, as is necessary for files that were just read and for resumed sessions.
  */
 public final class PeerTrustManager extends TrustManagerAdapter {
-    private final List<Supplier<AuthorityFile>> files;
+    private final List<Supplier<CaFile>> files;
     private final boolean acceptsOperators;
 
     /** The content of a file at the time of reading. */
-    record AuthorityFile(Path path, X509ExtendedTrustManager manager) {
+    record CaFile(Path path, X509ExtendedTrustManager manager) {
         /** @throws IOException if the file cannot be read, or has no certificate in it */
-        static AuthorityFile read(Path path) throws IOException {
-            List<X509Certificate> authorities = PemFiles.certificates(path);
+        static CaFile read(Path path) throws IOException {
+            List<X509Certificate> caCerts = PemFiles.certificates(path);
             try {
-                return new AuthorityFile(path, CaCertificates.trustManager(authorities));
+                return new CaFile(path, CaCertificates.trustManager(caCerts));
             } catch (GeneralSecurityException e) {
                 throw new IOException("file '" + path + "' is unusable: " + e.getMessage(), e);
             }
         }
     }
 
-    private PeerTrustManager(List<Supplier<AuthorityFile>> files, boolean acceptsOperators) {
+    private PeerTrustManager(List<Supplier<CaFile>> files, boolean acceptsOperators) {
         this.files = files;
         this.acceptsOperators = acceptsOperators;
     }
 
-    static PeerTrustManager in(Supplier<AuthorityFile> file) {
+    static PeerTrustManager in(Supplier<CaFile> file) {
         return new PeerTrustManager(List.of(file), false);
     }
 
@@ -69,8 +69,8 @@ public final class PeerTrustManager extends TrustManagerAdapter {
     @Override
     void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
         List<CertificateException> refusals = new ArrayList<>();
-        for (Supplier<AuthorityFile> each : files) {
-            AuthorityFile file = each.get();
+        for (Supplier<CaFile> each : files) {
+            CaFile file = each.get();
             try {
                 check.by(file.manager());
                 if (!acceptsOperators) {

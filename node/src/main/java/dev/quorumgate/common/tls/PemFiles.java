@@ -10,9 +10,9 @@ import java.util.List;
  * PEM files for mutual TLS: a certificate with its key, and the authorities that must have signed the certificates of
  * others.
  */
-public record PemFiles(Path certificate, Path key, Path authorities) {
+public record PemFiles(Path certificate, Path key, Path caCerts) {
     /** The name of the file of authorities in a folder. */
-    public static final String AUTHORITIES = "ca.crt";
+    public static final String CA_CERTS = "ca.crt";
 
     private interface Reading<T> {
         T read(String pem) throws InvalidPemException;
@@ -20,7 +20,7 @@ public record PemFiles(Path certificate, Path key, Path authorities) {
 
     /** The files of a folder from {@code quorumgate tls}. A secret of cert-manager has the same names. */
     public static PemFiles in(Path folder) {
-        return new PemFiles(folder.resolve("tls.crt"), folder.resolve("tls.key"), folder.resolve(AUTHORITIES));
+        return new PemFiles(folder.resolve("tls.crt"), folder.resolve("tls.key"), folder.resolve(CA_CERTS));
     }
 
     public static List<X509Certificate> certificates(Path file) throws IOException {

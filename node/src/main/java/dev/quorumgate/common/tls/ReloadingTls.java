@@ -29,12 +29,12 @@ public final class ReloadingTls implements Closeable {
 
     private final PemFiles files;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-    private final MutualTls managers = new MutualTls(keys, PeerTrustManager.in(() -> this.authorities));
+    private final MutualTls managers = new MutualTls(keys, PeerTrustManager.in(() -> this.caCerts));
     private final FileWatcher watcher = new FileWatcher(this::reload);
     private final SingleThreadExecutor thread = new SingleThreadExecutor("certificates");
 
     private volatile Supplier<CertificateChain> path;
-    private volatile PeerTrustManager.AuthorityFile authorities;
+    private volatile PeerTrustManager.CaFile caCerts;
     private volatile Optional<String> problem = Optional.empty();
 
     private ReloadingTls(PemFiles files) throws IOException {
@@ -58,7 +58,7 @@ public final class ReloadingTls implements Closeable {
     /** A certificate that was issued a moment ago is not valid yet if the CA's clock is ahead. */
     private static void awaitValidity(PemFiles files) throws IOException {
         Instant start = CertificateChain.of(
-                        PemFiles.certificates(files.certificate()), PemFiles.certificates(files.authorities()))
+                        PemFiles.certificates(files.certificate()), PemFiles.certificates(files.caCerts()))
                 .start();
         Duration wait = Duration.between(Instant.now(), start);
         if (!wait.isNegative() && wait.compareTo(START_WAIT_MAX) <= 0) {
@@ -125,9 +125,9 @@ public final class ReloadingTls implements Closeable {
 
     /** Replaces the content only if all files are usable. */
     private void read() throws IOException {
-        watcher.watch(List.of(files.certificate(), files.key(), files.authorities()));
+        watcher.watch(List.of(files.certificate(), files.key(), files.caCerts()));
         Credentials credentials = PemFiles.credentials(files.certificate(), files.key());
-        PeerTrustManager.AuthorityFile trusted = PeerTrustManager.AuthorityFile.read(files.authorities());
+        PeerTrustManager.CaFile trusted = PeerTrustManager.CaFile.read(files.caCerts());
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
         Supplier<CertificateChain> next = () ->
                 CertificateChain.of(credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
@@ -145,7 +145,7 @@ public final class ReloadingTls implements Closeable {
         }
         credentials.showBy(keys);
         path = next;
-        authorities = trusted;
+        caCerts = trusted;
     }
 
     private void warnOfItsEnd() {

@@ -25,7 +25,7 @@ public final class CsrfCheck {
     private final Optional<String> external;
 
     public CsrfCheck(NodeConfig.Web web) {
-        this.external = web.externalUrl().flatMap(CsrfCheck::authority);
+        this.external = web.externalUrl().flatMap(CsrfCheck::ca);
     }
 
     void check(Context ctx) {
@@ -66,15 +66,15 @@ public final class CsrfCheck {
     }
 
     private boolean isOwn(String origin, Context ctx) {
-        Optional<String> authority = authority(origin);
-        return authority.isPresent()
+        Optional<String> ca = ca(origin);
+        return ca.isPresent()
                 && Stream.of(Requests.authority(ctx), Optional.ofNullable(ctx.header("X-Forwarded-Host")), external)
                         .flatMap(Optional::stream)
-                        .anyMatch(authority.get()::equalsIgnoreCase);
+                        .anyMatch(ca.get()::equalsIgnoreCase);
     }
 
     /** {@code host:port} as a {@code Host} header has it. */
-    private static Optional<String> authority(String url) {
+    private static Optional<String> ca(String url) {
         try {
             return Optional.ofNullable(new URI(url).getRawAuthority());
         } catch (URISyntaxException e) {

@@ -19,11 +19,11 @@ import javax.net.ssl.TrustManager;
 /**
  * The certificates and the key that the TLS configuration names.
  *
- * @param clientAuthorities authorities that must have signed client certificates; those of the system if empty
+ * @param clientCaCerts authorities that must have signed client certificates; those of the system if empty
  */
-public record TlsMaterial(Credentials credentials, List<X509Certificate> clientAuthorities) {
+public record TlsMaterial(Credentials credentials, List<X509Certificate> clientCaCerts) {
     public TlsMaterial {
-        clientAuthorities = List.copyOf(clientAuthorities);
+        clientCaCerts = List.copyOf(clientCaCerts);
     }
 
     /** A node cannot know which CAs its clients trust, so it assumes those of the system. */
@@ -34,7 +34,7 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientA
     /** Returns a context for servers, which treats client certificates as the configuration says. */
     public SSLContext context(WebConfig.Tls tls) throws GeneralSecurityException {
         ClientTrustManager trust = tls.clientAuth().verifies()
-                ? ClientTrustManager.verifying(clientAuthorities, tls.clientAllowedNames())
+                ? ClientTrustManager.verifying(clientCaCerts, tls.clientAllowedNames())
                 : ClientTrustManager.unverified(tls.clientAllowedNames());
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(new KeyManager[] {credentials.keyManager()}, new TrustManager[] {trust}, null);
@@ -45,14 +45,14 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientA
     static Optional<TlsMaterial> load(WebConfig.Tls tls, ValidationErrors<SourcePosition> problems) {
         Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::certificates, problems);
         Optional<PrivateKey> key = tls.key().read(Pem::privateKey, problems);
-        Optional<List<X509Certificate>> authorities = tls.clientCa().isEmpty()
+        Optional<List<X509Certificate>> caCerts = tls.clientCa().isEmpty()
                 ? Optional.of(List.of())
                 : tls.clientCa().get().read(Pem::certificates, problems);
-        if (chain.isEmpty() || key.isEmpty() || authorities.isEmpty()) {
+        if (chain.isEmpty() || key.isEmpty() || caCerts.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new TlsMaterial(Credentials.of(chain.get(), key.get()), authorities.get()));
+            return Optional.of(new TlsMaterial(Credentials.of(chain.get(), key.get()), caCerts.get()));
         } catch (InvalidPemException e) {
             problems.add(tls.key().place(), String.valueOf(e.getMessage()));
             return Optional.empty();

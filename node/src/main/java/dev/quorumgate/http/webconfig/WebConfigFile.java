@@ -188,9 +188,9 @@ public final class WebConfigFile implements Closeable {
         }
         TlsMaterial current = state.tls().get();
         CertificateChain before = current.path();
-        CertificateChain next = CertificateChain.to(List.of(before.authority()), loaded.path().certificates());
+        CertificateChain next = CertificateChain.to(List.of(before.ca()), loaded.path().certificates());
         Instant now = Instant.now();
-        if (!before.isValidAt(now) || !next.authority().equals(before.authority())) {
+        if (!before.isValidAt(now) || !next.ca().equals(before.ca())) {
             // Clients may trust a CA in the middle of either chain, so only the leaves are certain to matter.
             before = new CertificateChain(List.of(before.leaf()));
             next = new CertificateChain(List.of(next.leaf()));
@@ -206,6 +206,6 @@ public final class WebConfigFile implements Closeable {
             problems.add(source.place(), invalid.get() + "; the node loads " + name + " at that time");
             watcher.reloadAt(next.start());
         }
-        return new TlsMaterial(current.credentials(), loaded.clientAuthorities());
+        return new TlsMaterial(current.credentials(), loaded.clientCaCerts());
     }
 }

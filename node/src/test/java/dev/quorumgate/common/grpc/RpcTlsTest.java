@@ -8,7 +8,7 @@ import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
-import dev.quorumgate.common.tls.TestAuthority;
+import dev.quorumgate.common.tls.TestCa;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.StatusReply;
@@ -47,14 +47,14 @@ class RpcTlsTest {
     @TempDir
     Path temp;
 
-    private TestAuthority members;
-    private TestAuthority operators;
+    private TestCa members;
+    private TestCa operators;
     private RpcServer server;
 
     @BeforeEach
     void start() throws IOException {
-        members = new TestAuthority(temp.resolve("members")).sign(30, "n1", "n2", "elsewhere=10.9.9.9");
-        operators = new TestAuthority(temp.resolve("operators")).sign(30, "n1", "olga");
+        members = new TestCa(temp.resolve("members")).sign(30, "n1", "n2", "elsewhere=10.9.9.9");
+        operators = new TestCa(temp.resolve("operators")).sign(30, "n1", "olga");
         server = RpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.of(new RpcTls(managers(members, "n1"), managers(operators, "n1"))),
@@ -89,7 +89,7 @@ class RpcTlsTest {
         PemFiles alice = PemFiles.in(temp.resolve("members/alice"));
 
         assertIsOperator(MutualTls.ofClient(
-                operators.authorities(), Optional.of(new MutualTls.Pair(alice.certificate(), alice.key()))));
+                operators.caCerts(), Optional.of(new MutualTls.Pair(alice.certificate(), alice.key()))));
     }
 
     private void assertIsOperator(MutualTls client) {
@@ -106,7 +106,7 @@ class RpcTlsTest {
 
     @Test
     void explainsThatTheClientNeedsACertificate() throws IOException {
-        MutualTls nothing = MutualTls.ofClient(operators.authorities(), Optional.empty());
+        MutualTls nothing = MutualTls.ofClient(operators.caCerts(), Optional.empty());
         ManagedChannel channel = RpcChannels.open(address(), Optional.of(nothing));
         try {
             StatusRuntimeException refused =
@@ -122,10 +122,10 @@ class RpcTlsTest {
 
     @Test
     void refusesACertificateOfAnotherAuthority() throws IOException {
-        TestAuthority strangers = new TestAuthority(temp.resolve("strangers")).sign(30, "s");
+        TestCa strangers = new TestCa(temp.resolve("strangers")).sign(30, "s");
         MutualTls stranger = new MutualTls(
                 managers(strangers, "s").keys(),
-                MutualTls.ofClient(operators.authorities(), Optional.empty()).trust());
+                MutualTls.ofClient(operators.caCerts(), Optional.empty()).trust());
 
         assertThat(reasonOfFailure(Optional.of(stranger)))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("does not accept this node's certificate"));
@@ -135,7 +135,7 @@ class RpcTlsTest {
     @Test
     void refusesAnUntrustedCertificateOnSessionResumption() throws IOException {
         Path both = temp.resolve("both.crt");
-        Files.writeString(both, Files.readString(operators.authorities()) + Files.readString(members.authorities()));
+        Files.writeString(both, Files.readString(operators.caCerts()) + Files.readString(members.caCerts()));
         PemFiles files = new PemFiles(
                 members.files("n1").certificate(), members.files("n1").key(), both);
         MutualTls olga = new MutualTls(
@@ -151,7 +151,7 @@ class RpcTlsTest {
                     List.of(new Admins().bindService()));
             assertThat(askAdmin(channels.to(address()))).isEqualTo("here");
 
-            Files.writeString(both, Files.readString(members.authorities()));
+            Files.writeString(both, Files.readString(members.caCerts()));
             await().until(() -> tls.managers().trust().getAcceptedIssuers().length == 1);
             channels.reconnectSoon(address());
 
@@ -163,7 +163,7 @@ class RpcTlsTest {
 
     @Test
     void isRefusedByServersThatDoNotTrustItsAuthority() throws IOException {
-        TestAuthority strangers = new TestAuthority(temp.resolve("strangers")).sign(30, "s");
+        TestCa strangers = new TestCa(temp.resolve("strangers")).sign(30, "s");
 
         assertThat(reasonOfFailure(Optional.of(managers(strangers, "s"))))
                 .hasValueSatisfying(reason -> assertThat(reason)
@@ -207,8 +207,8 @@ class RpcTlsTest {
         return "127.0.0.1:" + server.port();
     }
 
-    private static MutualTls managers(TestAuthority authority, String name) throws IOException {
-        return ReloadingTls.open(authority.files(name)).managers();
+    private static MutualTls managers(TestCa ca, String name) throws IOException {
+        return ReloadingTls.open(ca.files(name)).managers();
     }
 
     private static long askPeer(Channel channel) {

@@ -21,18 +21,18 @@ class ReloadingTlsTest {
     @TempDir
     Path temp;
 
-    private TestAuthority authority;
-    private TestAuthority another;
+    private TestCa ca;
+    private TestCa another;
 
     @BeforeEach
     void makeCertificates() {
-        authority = new TestAuthority(temp.resolve("one")).sign(30, "n1=h1.example,*.example.net,10.0.0.1,::1", "n2");
-        another = new TestAuthority(temp.resolve("another")).sign(30, "n1", "n3");
+        ca = new TestCa(temp.resolve("one")).sign(30, "n1=h1.example,*.example.net,10.0.0.1,::1", "n2");
+        another = new TestCa(temp.resolve("another")).sign(30, "n1", "n3");
     }
 
     @Test
     void readsTheNamesOfItsCertificate() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(authority.files("n1"));
+        ReloadingTls tls = ReloadingTls.open(ca.files("n1"));
 
         assertThat(tls.isFor("h1.example")).isTrue();
         assertThat(tls.isFor("H1.Example")).isTrue();
@@ -46,32 +46,32 @@ class ReloadingTlsTest {
 
     @Test
     void refusesToStartWithAnUnusableCertificate() {
-        authority.sign(-1, "expired");
+        ca.sign(-1, "expired");
         PemFiles ofAnother = new PemFiles(
-                another.files("n1").certificate(), another.files("n1").key(), authority.authorities());
+                another.files("n1").certificate(), another.files("n1").key(), ca.caCerts());
         PemFiles noPair = new PemFiles(
-                authority.files("n1").certificate(), authority.files("n2").key(), authority.authorities());
+                ca.files("n1").certificate(), ca.files("n2").key(), ca.caCerts());
 
-        assertThatThrownBy(() -> ReloadingTls.open(authority.files("expired")))
+        assertThatThrownBy(() -> ReloadingTls.open(ca.files("expired")))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
                         "file '.*expired.crt' would be rejected by all other nodes: the certificate of CN=expired expired on \\S+");
         assertThatThrownBy(() -> ReloadingTls.open(ofAnother))
                 .hasMessageContaining("the certificate of CN=n1, issued by CN=test authority ")
-                .hasMessageContaining(", is not signed by a CA in '" + authority.authorities() + "'");
+                .hasMessageContaining(", is not signed by a CA in '" + ca.caCerts() + "'");
         assertThatThrownBy(() -> ReloadingTls.open(noPair))
                 .hasMessageContaining("the private key does not belong to the certificate for CN=n1");
-        assertThatThrownBy(() -> ReloadingTls.open(authority.files("n9")))
+        assertThatThrownBy(() -> ReloadingTls.open(ca.files("n9")))
                 .hasMessageContaining("n9.crt' does not exist");
     }
 
     @Test
     void loadsNewFilesOnceTheyStopChanging() throws IOException {
-        PemFiles files = authority.files("n1");
+        PemFiles files = ca.files("n1");
         ReloadingTls tls = ReloadingTls.open(files);
         X509Certificate before = tls.certificate();
 
-        authority.sign(30, "n1");
+        ca.sign(30, "n1");
         tls.check();
         X509Certificate whileTheyMayStillBeWritten = tls.certificate();
         tls.check();
@@ -82,17 +82,17 @@ class ReloadingTlsTest {
 
     @Test
     void keepsTheOldCertificatesWhileTheNewOnesAreUnusable() throws IOException {
-        PemFiles files = authority.files("n1");
+        PemFiles files = ca.files("n1");
         ReloadingTls tls = ReloadingTls.open(files);
         X509Certificate before = tls.certificate();
 
-        copy(authority.files("n2").certificate(), files.certificate());
+        copy(ca.files("n2").certificate(), files.certificate());
         checkTwice(tls);
         assertThat(tls.certificate()).isEqualTo(before);
         assertThat(tls.problem())
                 .hasValueSatisfying(problem -> assertThat(problem).contains("private key"));
 
-        copy(authority.files("n2").key(), files.key());
+        copy(ca.files("n2").key(), files.key());
         checkTwice(tls);
         assertThat(tls.problem()).isEmpty();
         assertThat(tls.certificate().getSubjectX500Principal().getName()).isEqualTo("CN=n2");
@@ -100,7 +100,7 @@ class ReloadingTlsTest {
 
     @Test
     void trustsTheAuthoritiesCurrentlyInTheFile() throws Exception {
-        PemFiles files = authority.files("n1");
+        PemFiles files = ca.files("n1");
         ReloadingTls tls = ReloadingTls.open(files);
         X509Certificate[] stranger = {
             Pem.certificates(Files.readString(another.files("n3").certificate()))
@@ -113,7 +113,7 @@ class ReloadingTlsTest {
                 .hasMessageContaining("is not signed by a CA in");
 
         Files.writeString(
-                files.authorities(), Files.readString(files.authorities()) + Files.readString(another.authorities()));
+                files.caCerts(), Files.readString(files.caCerts()) + Files.readString(another.caCerts()));
         checkTwice(tls);
 
         assertThatCode(() -> managers.trust().checkClientTrusted(stranger, "UNKNOWN"))
@@ -123,12 +123,12 @@ class ReloadingTlsTest {
     /** A handshake first asks for the certificate and then for the key. A change in between must not mix two pairs. */
     @Test
     void keepsTheKeyPairOfAHandshakeInProgress() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(authority.files("n1"));
+        ReloadingTls tls = ReloadingTls.open(ca.files("n1"));
         MutualTls managers = tls.managers();
         String begun = managers.keys().chooseEngineServerAlias("EC", null, null);
         X509Certificate before = tls.certificate();
 
-        authority.sign(30, "n1");
+        ca.sign(30, "n1");
         checkTwice(tls);
         String next = managers.keys().chooseEngineClientAlias(new String[] {"RSA", "EC"}, null, null);
 

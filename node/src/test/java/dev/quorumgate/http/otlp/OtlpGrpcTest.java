@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.common.tls.PemFiles;
-import dev.quorumgate.common.tls.TestAuthority;
+import dev.quorumgate.common.tls.TestCa;
 import dev.quorumgate.http.Bytes;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.TestServer;
@@ -250,8 +250,8 @@ class OtlpGrpcTest {
 
     @Test
     void aCertificateNamesItsClientAndNewCertificatesNeedNoRestart() throws IOException {
-        TestAuthority first = new TestAuthority(folder.resolve("first")).sign(1, "localhost", "alice");
-        TestAuthority second = new TestAuthority(folder.resolve("second")).sign(1, "localhost", "alice");
+        TestCa first = new TestCa(folder.resolve("first")).sign(1, "localhost", "alice");
+        TestCa second = new TestCa(folder.resolve("second")).sign(1, "localhost", "alice");
         Path file = Files.writeString(folder.resolve("web.yml"), tls("first"));
         TestServer server = start(TestServer.with().webConfig(file));
         server.rules("access: [{user: alice, may: push}]");
@@ -261,7 +261,7 @@ class OtlpGrpcTest {
         assertThatThrownBy(() -> stub(credentials(first, "localhost")).export(ROWS))
                 .hasMessageStartingWith("PERMISSION_DENIED");
         assertThatThrownBy(() -> stub(TlsChannelCredentials.newBuilder()
-                                .trustManager(first.authorities().toFile())
+                                .trustManager(first.caCerts().toFile())
                                 .build())
                         .export(ROWS))
                 .hasMessageStartingWith("UNAVAILABLE");
@@ -276,10 +276,10 @@ class OtlpGrpcTest {
                 .replace("F/", folder + "/");
     }
 
-    private static ChannelCredentials credentials(TestAuthority authority, String name) throws IOException {
+    private static ChannelCredentials credentials(TestCa authority, String name) throws IOException {
         PemFiles files = authority.files(name);
         return TlsChannelCredentials.newBuilder()
-                .trustManager(authority.authorities().toFile())
+                .trustManager(authority.caCerts().toFile())
                 .keyManager(files.certificate().toFile(), files.key().toFile())
                 .build();
     }

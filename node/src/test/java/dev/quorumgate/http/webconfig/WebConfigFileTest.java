@@ -68,7 +68,7 @@ class WebConfigFileTest {
             assertThat(subject(config)).isEqualTo("CN=ec");
             assertThat(config.problem().orElseThrow()).contains("expired.pem", "CN=expired expired on");
             assertThat(config.state().config().verifiesClients()).isTrue();
-            assertThat(config.state().tls().orElseThrow().clientAuthorities())
+            assertThat(config.state().tls().orElseThrow().clientCaCerts())
                     .extracting(ca -> ca.getSubjectX500Principal().getName())
                     .containsExactly("CN=another");
 

@@ -23,24 +23,24 @@ public record ClientAccess(String url, Map<String, String> environment) {
     /**
      * With TLS and a password.
      *
-     * @param authority a file with the certificate to trust, beside which a trust store for Java is written
+     * @param ca a file with the certificate to trust, beside which a trust store for Java is written
      */
-    public static ClientAccess secured(String url, Path authority, String credentials)
+    public static ClientAccess secured(String url, Path ca, String credentials)
             throws IOException, InterruptedException {
         return new ClientAccess(
                 url,
                 Map.of(
                         "CREDENTIALS", credentials,
-                        "CURL_CA_BUNDLE", authority.toString(), // curl
-                        "SSL_CERT_FILE", authority.toString(), // Python, Go
-                        "NODE_EXTRA_CA_CERTS", authority.toString(),
+                        "CURL_CA_BUNDLE", ca.toString(), // curl
+                        "SSL_CERT_FILE", ca.toString(), // Python, Go
+                        "NODE_EXTRA_CA_CERTS", ca.toString(),
                         "JDK_JAVA_OPTIONS",
-                                "-Djavax.net.ssl.trustStore=" + trustStore(authority)
+                                "-Djavax.net.ssl.trustStore=" + trustStore(ca)
                                         + " -Djavax.net.ssl.trustStorePassword=" + STORE_PASSWORD));
     }
 
-    private static Path trustStore(Path authority) throws IOException, InterruptedException {
-        Path store = authority.resolveSibling("trust.p12");
+    private static Path trustStore(Path ca) throws IOException, InterruptedException {
+        Path store = ca.resolveSibling("trust.p12");
         if (!store.toFile().exists()) {
             Shell.require(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -49,7 +49,7 @@ public record ClientAccess(String url, Map<String, String> environment) {
                     "-alias",
                     "authority",
                     "-file",
-                    authority.toString(),
+                    ca.toString(),
                     "-keystore",
                     store.toString(),
                     "-storepass",

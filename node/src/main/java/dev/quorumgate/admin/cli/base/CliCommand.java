@@ -113,7 +113,7 @@ public abstract class CliCommand implements Callable<Integer> {
     }
 
     /** Trust in servers whose certificates are signed by the authorities in that file. */
-    protected final SSLContext authorities(String flag, Path file) throws IOException, GeneralSecurityException {
+    protected final SSLContext caCerts(String flag, Path file) throws IOException, GeneralSecurityException {
         return CaCertificates.clientContext(certificates(flag, file));
     }
 

@@ -28,7 +28,7 @@ final class TlsFlags {
             description =
                     "CA certificates (PEM) for verifying the nodes. Enables TLS. Default: QUORUMGATE_TLS_CA_FILE.",
             order = 93)
-    private @Nullable Path authoritiesFlag;
+    private @Nullable Path caCertsFlag;
 
     @Option(
             names = "--tls-cert-file",
@@ -49,10 +49,10 @@ final class TlsFlags {
      * @throws CliException if the flags do not fit together, or a file is unusable
      */
     Optional<MutualTls> tls(Optional<LocalService> service) {
-        Path authorities = file(authoritiesFlag, "QUORUMGATE_TLS_CA_FILE", PemFiles::authorities);
+        Path caCerts = file(caCertsFlag, "QUORUMGATE_TLS_CA_FILE", PemFiles::caCerts);
         Path certificate = file(certificateFlag, "QUORUMGATE_TLS_CERT_FILE", PemFiles::certificate);
         Path key = file(keyFlag, "QUORUMGATE_TLS_KEY_FILE", PemFiles::key);
-        if (authorities == null) {
+        if (caCerts == null) {
             if (certificate != null || key != null) {
                 throw new CliException(
                         ExitCode.USAGE,
@@ -61,7 +61,7 @@ final class TlsFlags {
             return service.flatMap(LocalService::tls).map(TlsFlags::ofService);
         }
         try {
-            return Optional.of(MutualTls.ofClient(authorities, pair(certificate, key)));
+            return Optional.of(MutualTls.ofClient(caCerts, pair(certificate, key)));
         } catch (IOException e) {
             throw new CliException(ExitCode.AUTHENTICATION, String.valueOf(e.getMessage()));
         }
@@ -69,7 +69,7 @@ final class TlsFlags {
 
     private static MutualTls ofService(NodeConfig.TlsFiles files) {
         try {
-            return MutualTls.ofClient(files.authorities(), pair(files.certificate(), files.key()));
+            return MutualTls.ofClient(files.caCerts(), pair(files.certificate(), files.key()));
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.AUTHENTICATION,

@@ -57,7 +57,7 @@ public final class DoctorVerb extends OnlineVerb {
             names = "--http-ca-file",
             paramLabel = "FILE",
             description = "CA certificates (PEM) for --http. Default: the system trust store.")
-    private @Nullable Path httpAuthorities;
+    private @Nullable Path httpCaCerts;
 
     @Option(
             names = "--scrape-config",
@@ -96,10 +96,10 @@ public final class DoctorVerb extends OnlineVerb {
         } catch (CliException e) {
             unanswered = Optional.of(e);
         }
-        List<X509Certificate> authorities =
-                httpAuthorities == null ? List.of() : certificates("--http-ca-file", httpAuthorities);
+        List<X509Certificate> caCerts =
+                httpCaCerts == null ? List.of() : certificates("--http-ca-file", httpCaCerts);
         HttpCheck http =
-                new HttpCheck(authorities, status.map(StatusReply::getClusterId).orElse(""), silent, findings);
+                new HttpCheck(caCerts, status.map(StatusReply::getClusterId).orElse(""), silent, findings);
         for (String url : urls) {
             http.run(url, endpoints.left().dividedBy(urls.size()));
         }

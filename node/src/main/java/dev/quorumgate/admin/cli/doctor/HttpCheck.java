@@ -44,19 +44,19 @@ final class HttpCheck {
     private static final int REQUESTS = 30;
 
     private final SSLContext trust;
-    private final List<X509Certificate> authorities;
+    private final List<X509Certificate> caCerts;
     private final String clusterId;
     private final UnreachableMemberFindings silent;
     private final Findings findings;
 
     /**
-     * @param authorities the CAs for {@code https}; those of the system if empty
+     * @param caCerts the CAs for {@code https}; those of the system if empty
      * @param clusterId empty if it is not known
      */
-    HttpCheck(List<X509Certificate> authorities, String clusterId, UnreachableMemberFindings silent, Findings findings)
+    HttpCheck(List<X509Certificate> caCerts, String clusterId, UnreachableMemberFindings silent, Findings findings)
             throws GeneralSecurityException {
-        this.trust = authorities.isEmpty() ? SSLContext.getDefault() : CaCertificates.clientContext(authorities);
-        this.authorities = authorities;
+        this.trust = caCerts.isEmpty() ? SSLContext.getDefault() : CaCertificates.clientContext(caCerts);
+        this.caCerts = caCerts;
         this.clusterId = clusterId;
         this.silent = silent;
         this.findings = findings;
@@ -125,7 +125,7 @@ final class HttpCheck {
 
     /** No node knows the certificate of a load balancer, so no other check sees it. */
     private void checkCertificate(String url, List<X509Certificate> chain) {
-        X509Certificate served = CertificateChain.of(chain, authorities).firstToExpire();
+        X509Certificate served = CertificateChain.of(chain, caCerts).firstToExpire();
         new CertificateCheck(url, Instant.now(), findings)
                 .served(
                         served.getSubjectX500Principal().getName(),

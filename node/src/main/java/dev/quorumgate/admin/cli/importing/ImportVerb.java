@@ -90,7 +90,7 @@ public final class ImportVerb extends OnlineVerb {
             names = "--source-ca-file",
             paramLabel = "FILE",
             description = "CA certificates (PEM) for the Pushgateway. Default: the system trust store.")
-    private @Nullable Path authorityFile;
+    private @Nullable Path caFile;
 
     @Option(
             names = "--total-timeout",
@@ -212,7 +212,7 @@ public final class ImportVerb extends OnlineVerb {
     /** Returns nothing if the source is a file. */
     private Optional<SourceAddress> address() throws IOException, GeneralSecurityException {
         if (!origin.contains("://") && !Files.notExists(Path.of(origin))) {
-            if (user != null || passwordFile != null || authorityFile != null) {
+            if (user != null || passwordFile != null || caFile != null) {
                 throw usage(
                         "--user, --password-file and --source-ca-file are for a URL, and '" + origin + "' is a file");
             }
@@ -235,7 +235,7 @@ public final class ImportVerb extends OnlineVerb {
             address = address.as(user, read("--password-file", passwordFile).replaceFirst("\\R$", ""));
         }
         return Optional.of(
-                authorityFile == null ? address : address.trusting(authorities("--source-ca-file", authorityFile)));
+                caFile == null ? address : address.trusting(caCerts("--source-ca-file", caFile)));
     }
 
     private void sayProgress(long groups) {

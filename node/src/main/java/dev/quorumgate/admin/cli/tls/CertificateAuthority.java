@@ -37,7 +37,7 @@ final class CertificateAuthority {
 
     /** Whether the folder has any part of an authority. */
     static boolean existsIn(Path folder) {
-        return Stream.of(PemFiles.AUTHORITIES, KEY)
+        return Stream.of(PemFiles.CA_CERTS, KEY)
                 .anyMatch(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
@@ -55,15 +55,15 @@ final class CertificateAuthority {
 
     static CertificateAuthority create(Path folder, Instant end) throws IOException, GeneralSecurityException {
         KeyPair keys = CertificateBuilder.newKeys();
-        X509Certificate certificate = CertificateBuilder.authority(keys, end);
+        X509Certificate certificate = CertificateBuilder.ca(keys, end);
         PemOutput.createKey(folder.resolve(KEY), keys.getPrivate());
-        PemOutput.writeCertificates(folder.resolve(PemFiles.AUTHORITIES), List.of(certificate));
+        PemOutput.writeCertificates(folder.resolve(PemFiles.CA_CERTS), List.of(certificate));
         return open(folder);
     }
 
     static CertificateAuthority open(Path folder) throws IOException {
         requireIn(folder);
-        Path file = folder.resolve(PemFiles.AUTHORITIES);
+        Path file = folder.resolve(PemFiles.CA_CERTS);
         List<X509Certificate> trusted = PemFiles.certificates(file);
         PrivateKey key = PemFiles.privateKey(folder.resolve(KEY));
         X509Certificate own = trusted.stream()
@@ -97,7 +97,7 @@ final class CertificateAuthority {
         all.set(
                 all.indexOf(certificate),
                 CertificateBuilder.extended(certificate, key, end.isAfter(end()) ? end : end()));
-        PemOutput.writeCertificates(folder.resolve(PemFiles.AUTHORITIES), all);
+        PemOutput.writeCertificates(folder.resolve(PemFiles.CA_CERTS), all);
         return open(folder);
     }
 

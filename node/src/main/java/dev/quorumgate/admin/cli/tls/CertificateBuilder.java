@@ -54,7 +54,7 @@ final class CertificateBuilder {
     }
 
     /** Each authority has its own name, so that an error shows which one has signed a certificate. */
-    static X509Certificate authority(KeyPair keys, Instant end) throws IOException, GeneralSecurityException {
+    static X509Certificate ca(KeyPair keys, Instant end) throws IOException, GeneralSecurityException {
         X500Name name = commonName("Quorumgate authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         return sign(
                 begin(name, name, keys.getPublic(), end)
@@ -68,10 +68,10 @@ final class CertificateBuilder {
     }
 
     /** The same authority with another end. The old and the new certificate verify the same signatures. */
-    static X509Certificate extended(X509Certificate authority, PrivateKey key, Instant end)
+    static X509Certificate extended(X509Certificate ca, PrivateKey key, Instant end)
             throws IOException, GeneralSecurityException {
-        X509CertificateHolder old = new JcaX509CertificateHolder(authority);
-        X509v3CertificateBuilder builder = begin(old.getSubject(), old.getSubject(), authority.getPublicKey(), end);
+        X509CertificateHolder old = new JcaX509CertificateHolder(ca);
+        X509v3CertificateBuilder builder = begin(old.getSubject(), old.getSubject(), ca.getPublicKey(), end);
         for (var id : old.getExtensions().getExtensionOIDs()) {
             builder.addExtension(old.getExtension(id));
         }
@@ -79,9 +79,9 @@ final class CertificateBuilder {
     }
 
     static X509Certificate leaf(
-            CertificateSubject subject, PublicKey key, Instant end, X509Certificate authority, PrivateKey authorityKey)
+            CertificateSubject subject, PublicKey key, Instant end, X509Certificate ca, PrivateKey caKey)
             throws IOException, GeneralSecurityException {
-        X509CertificateHolder issuer = new JcaX509CertificateHolder(authority);
+        X509CertificateHolder issuer = new JcaX509CertificateHolder(ca);
         KeyPurposeId[] usages = subject.role() == CertificateRole.NODE
                 ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
                 : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
@@ -100,7 +100,7 @@ final class CertificateBuilder {
         if (names.length > 0) {
             builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
         }
-        return sign(builder, authorityKey);
+        return sign(builder, caKey);
     }
 
     private static GeneralName alternativeName(String name) {

@@ -34,7 +34,7 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
     private static final List<String> OF_EVERY_NODE = List.of("quorumgate", "localhost", "127.0.0.1", "::1");
 
     CertificateSubject {
-        if (name.equalsIgnoreCase(PemFiles.AUTHORITIES) || name.equalsIgnoreCase(CertificateAuthority.KEY)) {
+        if (name.equalsIgnoreCase(PemFiles.CA_CERTS) || name.equalsIgnoreCase(CertificateAuthority.KEY)) {
             throw new CliException(ExitCode.USAGE, "'" + name + "' is reserved for a CA file; use another name");
         }
         alternativeNames = alternativeNames.stream()

@@ -18,20 +18,20 @@ abstract class SigningVerb extends TlsVerb {
 
     final void issue(List<CertificateSubject> subjects) throws IOException, GeneralSecurityException {
         Instant end = end();
-        CertificateAuthority authority = CertificateAuthority.open(folder());
+        CertificateAuthority ca = CertificateAuthority.open(folder());
         CertificateTable table = new CertificateTable();
         for (CertificateSubject subject : subjects) {
             SubjectFolder target = SubjectFolder.in(folder(), subject.name());
-            CertificateStatus result = target.issue(authority, subject, end);
+            CertificateStatus result = target.issue(ca, subject, end);
             table.add(target.path(), target.certificate(), result);
         }
         show(table.report());
-        warnIfShortened(authority, end);
+        warnIfShortened(ca, end);
     }
 
-    final void warnIfShortened(CertificateAuthority authority, Instant end) {
-        if (authority.end().plus(Duration.ofDays(1)).isBefore(end)) {
-            say("warning: the CA expires on " + authority.end()
+    final void warnIfShortened(CertificateAuthority ca, Instant end) {
+        if (ca.end().plus(Duration.ofDays(1)).isBefore(end)) {
+            say("warning: the CA expires on " + ca.end()
                     + ", which also invalidates the certificates that it signed; extend it with: "
                     + command("renew --authority"));
         }

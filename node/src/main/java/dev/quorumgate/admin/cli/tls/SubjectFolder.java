@@ -41,9 +41,9 @@ record SubjectFolder(String name, Path path) {
     }
 
     /** Creates what is missing. An existing certificate keeps its names, and stays if it is valid and has all the wanted ones. */
-    CertificateStatus issue(CertificateAuthority authority, CertificateSubject wanted, Instant end) throws IOException, GeneralSecurityException {
+    CertificateStatus issue(CertificateAuthority ca, CertificateSubject wanted, Instant end) throws IOException, GeneralSecurityException {
         if (!hasCertificate()) {
-            return create(authority, wanted, end);
+            return create(ca, wanted, end);
         }
         X509Certificate old = certificate();
         CertificateSubject before = CertificateSubject.of(name, old);
@@ -55,23 +55,23 @@ record SubjectFolder(String name, Path path) {
         }
         CertificateSubject subject = before.with(wanted.alternativeNames());
         if (!Files.exists(files().key())) {
-            return create(authority, subject, end);
+            return create(ca, subject, end);
         }
         PemFiles.credentials(files().certificate(), files().key()); // fails if they are no pair
         boolean isCurrent = subject.equals(before)
-                && authority.hasSigned(old)
+                && ca.hasSigned(old)
                 && old.getNotAfter().toInstant().isAfter(Instant.now());
-        write(authority, isCurrent ? old : authority.sign(subject, old.getPublicKey(), end));
+        write(ca, isCurrent ? old : ca.sign(subject, old.getPublicKey(), end));
         return isCurrent ? CertificateStatus.UNCHANGED : CertificateStatus.RENEWED;
     }
 
     /** Needs no private key, which may have been moved to its machine. */
-    void renew(CertificateAuthority authority, Instant end) throws IOException, GeneralSecurityException {
+    void renew(CertificateAuthority ca, Instant end) throws IOException, GeneralSecurityException {
         X509Certificate old = certificate();
-        write(authority, authority.sign(CertificateSubject.of(name, old), old.getPublicKey(), end));
+        write(ca, ca.sign(CertificateSubject.of(name, old), old.getPublicKey(), end));
     }
 
-    private CertificateStatus create(CertificateAuthority authority, CertificateSubject subject, Instant end)
+    private CertificateStatus create(CertificateAuthority ca, CertificateSubject subject, Instant end)
             throws IOException, GeneralSecurityException {
         if (Files.exists(files().key())) {
             throw new CliException(
@@ -81,13 +81,13 @@ record SubjectFolder(String name, Path path) {
         }
         KeyPair keys = CertificateBuilder.newKeys();
         // The key comes last, so that an interrupted command can be repeated.
-        write(authority, authority.sign(subject, keys.getPublic(), end));
+        write(ca, ca.sign(subject, keys.getPublic(), end));
         PemOutput.createKey(files().key(), keys.getPrivate());
         return CertificateStatus.CREATED;
     }
 
-    private void write(CertificateAuthority authority, X509Certificate certificate) throws IOException, CertificateException {
-        PemOutput.writeCertificates(files().authorities(), authority.trusted());
+    private void write(CertificateAuthority ca, X509Certificate certificate) throws IOException, CertificateException {
+        PemOutput.writeCertificates(files().caCerts(), ca.trusted());
         PemOutput.writeCertificates(files().certificate(), List.of(certificate));
     }
 

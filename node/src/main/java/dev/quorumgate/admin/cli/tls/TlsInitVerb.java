@@ -18,9 +18,9 @@ public final class TlsInitVerb extends TlsVerb {
     protected ExitCode run() throws IOException, GeneralSecurityException {
         Instant end = endAfter(days);
         boolean exists = CertificateAuthority.existsIn(folder());
-        CertificateAuthority authority = exists ? existing() : CertificateAuthority.create(folder(), end);
+        CertificateAuthority ca = exists ? existing() : CertificateAuthority.create(folder(), end);
         CertificateTable table = new CertificateTable();
-        table.add(folder(), authority.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
+        table.add(folder(), ca.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
         show(table.report());
         say("keep " + folder().resolve(CertificateAuthority.KEY) + " secret, and back it up; the nodes do not need it");
         say("next, create the node certificates: " + command("node HOST..."));

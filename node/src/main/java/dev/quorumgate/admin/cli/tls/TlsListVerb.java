@@ -22,12 +22,12 @@ public final class TlsListVerb extends TlsVerb {
     protected ExitCode run() throws IOException, GeneralSecurityException {
         CertificateAuthority.requireIn(folder());
         CertificateTable table = new CertificateTable();
-        boolean isAuthorityDue = false;
-        for (X509Certificate authority : PemFiles.certificates(folder().resolve(PemFiles.AUTHORITIES))) {
-            table.add(folder(), authority, state(authority));
-            isAuthorityDue |= state(authority) != CertificateStatus.VALID;
+        boolean isCaDue = false;
+        for (X509Certificate ca : PemFiles.certificates(folder().resolve(PemFiles.CA_CERTS))) {
+            table.add(folder(), ca, state(ca));
+            isCaDue |= state(ca) != CertificateStatus.VALID;
         }
-        boolean isDue = isAuthorityDue;
+        boolean isDue = isCaDue;
         SubjectFolder itself = SubjectFolder.in(folder(), "");
         for (SubjectFolder each : itself.hasCertificate() ? List.of(itself) : SubjectFolder.allIn(folder())) {
             X509Certificate certificate = each.certificate();
@@ -36,7 +36,7 @@ public final class TlsListVerb extends TlsVerb {
         }
         show(table.report());
         if (isDue) {
-            String words = isAuthorityDue ? "renew --authority" : "renew";
+            String words = isCaDue ? "renew --authority" : "renew";
             say(
                     itself.hasCertificate()
                             ? "next, on the machine with the CA: quorumgate tls " + words

@@ -20,35 +20,35 @@ public final class TlsRenewVerb extends SigningVerb {
     @Option(
             names = "--authority",
             description = "First extend the CA certificate to ten years from now. Existing certificates stay valid.")
-    private boolean extendsAuthority;
+    private boolean extendsCa;
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
         Instant end = end();
-        CertificateAuthority authority = CertificateAuthority.open(folder());
+        CertificateAuthority ca = CertificateAuthority.open(folder());
         List<SubjectFolder> selected = selected();
         for (SubjectFolder each : selected) {
-            requireKnownIssuer(authority, each);
+            requireKnownIssuer(ca, each);
         }
         CertificateTable table = new CertificateTable();
-        if (extendsAuthority) {
+        if (extendsCa) {
             Instant usual = endAfter(CertificateAuthority.DAYS);
-            authority = authority.extendTo(end.isAfter(usual) ? end : usual);
-            table.add(folder(), authority.certificate(), CertificateStatus.RENEWED);
+            ca = ca.extendTo(end.isAfter(usual) ? end : usual);
+            table.add(folder(), ca.certificate(), CertificateStatus.RENEWED);
         }
         for (SubjectFolder each : selected) {
-            each.renew(authority, end);
+            each.renew(ca, end);
             table.add(each.path(), each.certificate(), CertificateStatus.RENEWED);
         }
         show(table.report());
-        warnIfShortened(authority, end);
+        warnIfShortened(ca, end);
         if (!selected.isEmpty()) {
             say(
                     "next, copy tls.crt and ca.crt of each directory over the old files, in any order; nodes need no restart, but a load balancer needs a reload");
             say("this renewed only certificates in '" + folder()
                     + "'; repeat it with --dir for each other CA, such as that of the load balancer");
         }
-        if (extendsAuthority) {
+        if (extendsCa) {
             say("also give the new ca.crt to the load balancers and clients that have the old one");
         }
         return ExitCode.DONE;
@@ -71,8 +71,8 @@ public final class TlsRenewVerb extends SigningVerb {
     }
 
     /** A renewal must not give access to a certificate that never had it. */
-    private static void requireKnownIssuer(CertificateAuthority authority, SubjectFolder subject) throws IOException {
-        if (!authority.hasSigned(subject.certificate())) {
+    private static void requireKnownIssuer(CertificateAuthority ca, SubjectFolder subject) throws IOException {
+        if (!ca.hasSigned(subject.certificate())) {
             throw new CliException(
                     ExitCode.REFUSED,
                     "another CA has signed the certificate in '" + subject.path()

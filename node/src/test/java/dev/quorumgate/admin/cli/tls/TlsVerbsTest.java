@@ -8,7 +8,7 @@ import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.common.tls.PeerTrustManager;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
-import dev.quorumgate.common.tls.TestAuthority;
+import dev.quorumgate.common.tls.TestCa;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,7 +34,7 @@ class TlsVerbsTest {
     private Path folder;
 
     @BeforeEach
-    void createAnAuthority() {
+    void createAnCa() {
         folder = temp.resolve("my tls");
         tls(ExitCode.DONE, "init", "--days=400");
     }
@@ -100,7 +100,7 @@ class TlsVerbsTest {
         tls(ExitCode.DONE, "node", "host1", "--days=5");
         PemFiles renewed = files("host1");
         PemFiles old = PemFiles.in(temp);
-        Files.copy(renewed.authorities(), old.authorities());
+        Files.copy(renewed.caCerts(), old.caCerts());
         Files.copy(renewed.certificate(), old.certificate());
         Files.move(renewed.key(), old.key());
         assertThat(tls(ExitCode.DONE, "list", "-o", "json")).contains("\"expiring\"", "tls renew");
@@ -110,12 +110,12 @@ class TlsVerbsTest {
         for (PemFiles one : List.of(old, renewed)) {
             for (PemFiles other : List.of(old, renewed)) {
                 try (ReloadingTls node =
-                        ReloadingTls.open(new PemFiles(one.certificate(), old.key(), other.authorities()))) {
+                        ReloadingTls.open(new PemFiles(one.certificate(), old.key(), other.caCerts()))) {
                     assertThat(node.isFor("host1")).isTrue();
                 }
             }
         }
-        assertThat(renewed.authorities()).hasSameTextualContentAs(folder.resolve("ca.crt"));
+        assertThat(renewed.caCerts()).hasSameTextualContentAs(folder.resolve("ca.crt"));
     }
 
     @Test
@@ -143,7 +143,7 @@ class TlsVerbsTest {
     void anAuthorityFromOpensslTakesOverACertificateOnlyOnRequest() throws Exception {
         tls(ExitCode.DONE, "node", "host1");
         Files.delete(folder.resolve("ca.key"));
-        new TestAuthority(folder).sign(1, "unused");
+        new TestCa(folder).sign(1, "unused");
 
         assertThat(tls(ExitCode.REFUSED, "renew")).contains("another CA");
         assertThat(tls(ExitCode.DONE, "node", "host1")).contains("renewed");

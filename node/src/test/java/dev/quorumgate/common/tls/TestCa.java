@@ -9,17 +9,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A certificate authority in a folder, created by {@code scripts/test-ca}. */
-public final class TestAuthority {
+public final class TestCa {
     private static final Path SCRIPT = Path.of("../scripts/test-ca");
 
     private final Path folder;
 
-    public TestAuthority(Path folder) {
+    public TestCa(Path folder) {
         this.folder = folder;
     }
 
     /** Certificates for each name as the script takes them, valid for so many days. */
-    public TestAuthority sign(int days, String... names) {
+    public TestCa sign(int days, String... names) {
         List<String> command = new ArrayList<>(List.of(SCRIPT.toString(), "--days=" + days, folder.toString()));
         command.addAll(Arrays.asList(names));
         try {
@@ -38,12 +38,12 @@ public final class TestAuthority {
         }
     }
 
-    public Path authorities() {
+    public Path caCerts() {
         return folder.resolve("ca.crt");
     }
 
     /** A certificate with its key, held against this authority. */
     public PemFiles files(String name) {
-        return new PemFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"), authorities());
+        return new PemFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"), caCerts());
     }
 }
