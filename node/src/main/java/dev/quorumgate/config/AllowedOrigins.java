@@ -17,7 +17,7 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
     private static final Pattern INNERMOST_GROUP = Pattern.compile("\\([^()]*\\)");
 
     /** A wildcard of the shell, a slash at the end, a list with commas, or a host without a scheme. */
-    private static final Pattern MISTAKE =
+    private static final Pattern ERROR =
             Pattern.compile("://\\*|/(\\||$)|,\\s*http|^[\\w-]+(\\\\?\\.[\\w-]+)+(:\\d+)?$");
 
     /** Reads the value of the flag.
@@ -41,7 +41,7 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
 
     /** Whether a valid pattern is written in a way that probably does not match the origins that its author means. */
     static boolean looksMistaken(String text) {
-        return MISTAKE.matcher(text).find();
+        return ERROR.matcher(text).find();
     }
 
     private static Set<String> literals(String text) {

@@ -110,7 +110,7 @@ class ClusterFlagsTest {
             join=192.0.2.1                        | --cluster.advertise-address: required with --cluster.join
             tls-dir=                              | is a variable unset?
             """)
-    void aMistakeIsNamed(String flags, String message) {
+    void aErrorIsNamed(String flags, String message) {
         assertThatThrownBy(() -> read(Hosts.DEBIAN, flags)).hasMessageContaining(message);
     }
 

@@ -213,7 +213,7 @@ class NodeConfigReaderTest {
                 .hasMessageContaining("--cluster.tls-cert-file: also required");
     }
 
-    static Stream<Arguments> mistakes() {
+    static Stream<Arguments> errors() {
         return Stream.of(
                 arguments(
                         "--cluster.tls-cert-file=c --cluster.tls-ca-file=a",
@@ -302,7 +302,7 @@ class NodeConfigReaderTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("mistakes")
+    @MethodSource("errors")
     void explainsTheMistake(String arguments, String problem) {
         assertThatThrownBy(() -> read(arguments.split(" ", -1)))
                 .isInstanceOf(InvalidConfigException.class)

@@ -105,30 +105,30 @@ class DocumentsTest {
 
         assertThat(commands).hasSizeGreaterThan(20).contains(List.of("alarm", "list"));
         for (List<String> command : commands) {
-            assertThat(mistakes(cli, command)).as("%s", command).isEmpty();
+            assertThat(errors(cli, command)).as("%s", command).isEmpty();
         }
-        assertThat(mistakes(cli, List.of("alarm", "lists"))).isNotEmpty();
-        assertThat(mistakes(cli, List.of("alarms", "list"))).isNotEmpty();
-        assertThat(mistakes(cli, List.of("alarm", "list", "--of=n1"))).isNotEmpty();
+        assertThat(errors(cli, List.of("alarm", "lists"))).isNotEmpty();
+        assertThat(errors(cli, List.of("alarms", "list"))).isNotEmpty();
+        assertThat(errors(cli, List.of("alarm", "list", "--of=n1"))).isNotEmpty();
     }
 
     /** What the help of a verb does not know of a command. */
-    private static List<String> mistakes(Cli cli, List<String> command) throws Exception {
+    private static List<String> errors(Cli cli, List<String> command) throws Exception {
         Cli.Result help = cli.run(withHelp(command));
-        List<String> mistakes = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         if (help.exitCode() != 0) {
-            mistakes.add(help.toString());
+            errors.add(help.toString());
         }
         if (help.out().lines().findFirst().orElse("").endsWith(" COMMAND")) {
-            mistakes.add("it has no such verb");
+            errors.add("it has no such verb");
         }
         for (String word : command) {
             String flag = word.split("=", 2)[0];
             if (flag.startsWith("--") && !help.out().matches("(?s).*" + Pattern.quote(flag) + "\\b.*")) {
-                mistakes.add("it has no flag " + flag);
+                errors.add("it has no flag " + flag);
             }
         }
-        return mistakes;
+        return errors;
     }
 
     /** Of a line of shell, without its comment. A variable as the value of a flag stands for a number. */

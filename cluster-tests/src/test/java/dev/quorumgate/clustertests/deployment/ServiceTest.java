@@ -418,16 +418,16 @@ class ServiceTest {
         String pid = machines.require(
                 "host1",
                 "systemctl show -p MainPID quorumgate; sudo cp -a /etc/quorumgate /etc/default/quorumgate --parents .");
-        Map<String, String> mistakes = new TreeMap<>(Map.of(
+        Map<String, String> errors = new TreeMap<>(Map.of(
                 "echo --push.timout=10s | sudo tee -a /etc/quorumgate/flags", "did you mean --push.timeout",
                 "echo QUORUMGATE_PUSH_TIMEOUT=soon | sudo tee -a /etc/default/quorumgate", "got 'soon'",
                 "echo 'QUORUMGATE_JAVA_OPTS=-Xss2m -Xmx1gb' | sudo tee -a /etc/default/quorumgate", "-Xmx1gb",
                 "touch /tmp/web.yml; sudo sed -i s,/etc/quorumgate/web,/tmp/web, /etc/quorumgate/flags", "/tmp/web.yml",
                 "sudo chown root /etc/quorumgate/tls/tls.key", "tls.key"));
-        for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
-            machines.require("host1", mistake.getKey());
+        for (Map.Entry<String, String> error : errors.entrySet()) {
+            machines.require("host1", error.getKey());
 
-            assertThat(machines.require("host1", "! { " + change + "; }")).contains(mistake.getValue());
+            assertThat(machines.require("host1", "! { " + change + "; }")).contains(error.getValue());
             machines.require(
                     "host1",
                     "sudo quorumgate status && sudo cp -a etc/quorumgate /etc && sudo cp etc/default/quorumgate /etc/default");

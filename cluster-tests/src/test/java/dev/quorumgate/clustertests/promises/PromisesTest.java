@@ -49,7 +49,7 @@ class PromisesTest {
         String title = revision + " with -Dpromises.seed=" + SEED;
 
         try {
-            comparison.play(Tour.mistakes());
+            comparison.play(Tour.errors());
             softly.assertThat(comparison.play(Tour.actions()).stream()
                             .filter(step -> step.older().isTaken())
                             .count())

@@ -60,7 +60,7 @@ final class Tour {
     }
 
     /** Actions that fail. They have exit codes, and fill the lists and metrics of refusals. */
-    static List<Action> mistakes() {
+    static List<Action> errors() {
         return List.of(
                 new Action.Http(Kind.PUSH, Request.put("/metrics/job/wrong", "no number\n")),
                 Action.get("/api/v2/groups?sort=none"),

@@ -210,28 +210,28 @@ public final class Cli {
         };
     }
 
-    private static int mistaken(CommandLine.ParameterException mistake, String[] arguments) {
-        CommandLine command = mistake.getCommandLine();
-        command.getErr().println(NAME + ": " + describe(mistake));
-        CommandLine.UnmatchedArgumentException.printSuggestions(mistake, command.getErr());
+    private static int mistaken(CommandLine.ParameterException error, String[] arguments) {
+        CommandLine command = error.getCommandLine();
+        command.getErr().println(NAME + ": " + describe(error));
+        CommandLine.UnmatchedArgumentException.printSuggestions(error, command.getErr());
         command.getErr()
                 .println("'" + command.getCommandSpec().qualifiedName() + " --help' lists the "
                         + (command.getSubcommands().isEmpty() ? "flags" : "commands"));
         return ExitCode.USAGE.number();
     }
 
-    private static String describe(CommandLine.ParameterException mistake) {
-        if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched) {
+    private static String describe(CommandLine.ParameterException error) {
+        if (error instanceof CommandLine.UnmatchedArgumentException unmatched) {
             List<String> unknown = unmatched.getUnmatched();
             boolean isFlag = unknown.get(0).startsWith("-");
-            boolean isVerb = mistake.getCommandLine().getSubcommands().size() > 0;
+            boolean isVerb = error.getCommandLine().getSubcommands().size() > 0;
             if (isVerb && isFlag && SubcommandFinder.isCommonFlag(unknown.get(0))) {
                 return "expected a command";
             }
             return (isFlag ? "unknown flag " : isVerb ? "unknown command " : "unexpected argument ") + "'"
                     + unknown.get(0) + "'";
         }
-        return String.valueOf(mistake.getMessage());
+        return String.valueOf(error.getMessage());
     }
 
     private static int failed(Exception failure, CommandLine command) {
@@ -240,8 +240,8 @@ public final class Cli {
             reported = known;
         } else if (failure instanceof StatusRuntimeException status) {
             reported = ServerErrors.of(status);
-        } else if (failure instanceof CommandLine.ParameterException mistake) {
-            return mistaken(mistake, new String[0]);
+        } else if (failure instanceof CommandLine.ParameterException error) {
+            return mistaken(error, new String[0]);
         } else if (failure instanceof IOException of) {
             reported = new CliException(ExitCode.FAILED, FileFailure.describe(of));
         } else {

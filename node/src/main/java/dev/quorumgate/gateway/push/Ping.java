@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param runId pairs a start with its end; empty if the client has sent none
  * @param host for display; empty if the client has sent none
  * @param message the output of a ping that has no body; it may be empty
- * @param mistake why the settings of the client are missing; otherwise empty
+ * @param error why the settings of the client are missing; otherwise empty
  */
 public record Ping(
         GroupingKey key,
@@ -31,7 +31,7 @@ public record Ping(
         String host,
         String message,
         JobSettings settings,
-        String mistake) {
+        String error) {
     /** Colours of terminals, and control characters other than the tab and the line feed. */
     private static final Pattern UNREADABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
 
@@ -52,7 +52,7 @@ public record Ping(
                 output,
                 host,
                 settings,
-                mistake,
+                error,
                 rules.checked(),
                 rules.store(),
                 client.source());

@@ -4,7 +4,7 @@ package dev.quorumgate.gateway.rules;
 public final class InvalidRulesException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    InvalidRulesException(String mistakes) {
-        super(mistakes);
+    InvalidRulesException(String errors) {
+        super(errors);
     }
 }

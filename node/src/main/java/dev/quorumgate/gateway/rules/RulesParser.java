@@ -32,7 +32,7 @@ public final class RulesParser {
     private static final int ENTRIES_MAX = 200;
     private static final int PROGRAM_SIZE_MAX = 5000;
     private static final int LIST_LENGTH_MAX = 20;
-    private static final int MISTAKES_MAX = 50;
+    private static final int ERRORS_MAX = 50;
 
     private static final String RULES = "rules";
     private static final String ACCESS = "access";
@@ -100,7 +100,7 @@ public final class RulesParser {
         if (!problems.isEmpty()) {
             throw new InvalidRulesException(problems.all().stream()
                     .distinct()
-                    .limit(MISTAKES_MAX)
+                    .limit(ERRORS_MAX)
                     .map(line -> line.replace("\n", "\\n"))
                     .collect(Collectors.joining("\n")));
         }

@@ -69,8 +69,8 @@ public final class PushRequest {
         }
     }
 
-    private static String place(JacksonException mistake) {
-        TokenStreamLocation location = mistake.getLocation();
+    private static String place(JacksonException error) {
+        TokenStreamLocation location = error.getLocation();
         return location == null || location.getLineNr() < 1
                 ? ""
                 : "line " + location.getLineNr() + ", column " + location.getColumnNr() + ": ";

@@ -166,11 +166,11 @@ final class PingParser {
 
     private Parsed parsed(GroupingKey key) {
         JobSettings settings = JobSettings.NONE;
-        String mistake = "";
+        String error = "";
         try {
             settings = JobSettingsParser.parse(parameters);
         } catch (IllegalArgumentException e) {
-            mistake = ControlCharacters.escape(String.valueOf(e.getMessage()));
+            error = ControlCharacters.escape(String.valueOf(e.getMessage()));
         }
         String runId = first("rid");
         String host =
@@ -182,7 +182,7 @@ final class PingParser {
                                 .noneMatch(name -> key.has(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
                 .map(names -> "run_labels names no label of this ping; check its spelling");
         return new Parsed(
-                new Ping(key, result.signal(), result.exitCode(), runId, host, first("msg"), settings, mistake),
+                new Ping(key, result.signal(), result.exitCode(), runId, host, first("msg"), settings, error),
                 doubtfulPart
                         .filter(any -> result.equals(PingResult.SUCCESS))
                         .map(part -> "this ping counts as a success, because " + part

@@ -119,11 +119,11 @@ public final class PushBody {
         }
         try {
             return OpenMetricsParser.parse(text.bytes(), text.length(), rules, memory);
-        } catch (MalformedPushException mistake) {
+        } catch (MalformedPushException error) {
             try {
                 return TextParser.parse(text.bytes(), text.length(), rules, memory);
             } catch (MalformedPushException asText) {
-                throw type.filter(PushBody::isOpenMetrics).isPresent() ? mistake : asText;
+                throw type.filter(PushBody::isOpenMetrics).isPresent() ? error : asText;
             }
         }
     }

@@ -97,23 +97,23 @@ final class PingExecutor {
                 ? ping.settings()
                 : ping.settings().withRunLabels(Optional.empty());
         RunHistory next = runs;
-        Optional<String> mistake = Optional.of(ping.mistake())
+        Optional<String> error = Optional.of(ping.error())
                 .filter(text -> !text.isEmpty() && entry.format().keepsLedgers());
         if (!sent.equals(JobSettings.NONE) && entry.format().keepsLedgers()) {
             next = runs.without(Warning.Kind.SETTINGS);
             if (!entry.format().keepsSettingsInGroups()) {
-                Optional<String> ofParser = mistake;
-                mistake = new Format8Settings(entry, caller, ping, key)
+                Optional<String> ofParser = error;
+                error = new Format8Settings(entry, caller, ping, key)
                         .store(sent)
                         .or(() -> ofParser);
             } else if (mayPushToCheck(sent)) {
                 next = next.with(
                         Optional.of(PingSettings.after(runs.stated(), sent, ping.source(), entry.timeNanos())));
             } else {
-                mistake = Optional.of("run_labels would join groups to which this user may not push");
+                error = Optional.of("run_labels would join groups to which this user may not push");
             }
         }
-        List<Warning> warnings = mistake.map(text -> new Warning(Warning.Kind.SETTINGS, text)).stream()
+        List<Warning> warnings = error.map(text -> new Warning(Warning.Kind.SETTINGS, text)).stream()
                 .toList();
         // The run counts even if its gauges are refused.
         entry.runs().counter().pinged(key, next, ping);

@@ -246,7 +246,7 @@ public sealed interface Command {
             String output,
             String host,
             JobSettings settings,
-            String mistake,
+            String error,
             boolean checked,
             StoreLimits limits,
             String source)

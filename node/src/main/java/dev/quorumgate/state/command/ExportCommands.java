@@ -65,7 +65,7 @@ public final class ExportCommands {
 
     private ExportedFamily withFreeName(ExportedFamily family) {
         checks.checkNames(family.metadata(), other -> null);
-        return checks.takeMistakes().isPresent()
+        return checks.takeErrors().isPresent()
                         || TimeFamilies.reserves(family.metadata().name())
                 ? new ExportedFamily(ReservedNameRewriter.renamed(family.metadata()), family.temporality(), family.points())
                 : family;
@@ -87,7 +87,7 @@ public final class ExportCommands {
                                 name, labelled.labels(), point.place().timeNanos()))) {
                     warnings.add(new Warning(Warning.Kind.SAME_SERIES, name));
                 }
-                checks.takeMistakes()
+                checks.takeErrors()
                         .ifPresentOrElse(
                                 reason -> refused = refused.plus(1, reason),
                                 () -> valid.add(new ExportedFamily.Point(labelled, point.place())));

@@ -35,7 +35,7 @@ public final class PushCommands {
     private final Command.Scope scope;
     private final PushRules rules;
     private final String source;
-    private RefusalMessageBuilder mistakes = new RefusalMessageBuilder();
+    private RefusalMessageBuilder errors = new RefusalMessageBuilder();
     private final MetricFamily.Builder canonical = new MetricFamily.Builder();
 
     /** The stored labels of a metric that was pushed without any. */
@@ -76,12 +76,12 @@ public final class PushCommands {
     }
 
     /** Returns the mistakes that were found since the previous call. */
-    Optional<String> takeMistakes() {
-        if (mistakes.isEmpty()) {
+    Optional<String> takeErrors() {
+        if (errors.isEmpty()) {
             return Optional.empty();
         }
-        String text = mistakes.text();
-        mistakes = new RefusalMessageBuilder();
+        String text = errors.text();
+        errors = new RefusalMessageBuilder();
         return Optional.of(text);
     }
 
@@ -97,7 +97,7 @@ public final class PushCommands {
         for (PushedFamily family : pushed) {
             for (PushedMetric metric : family.metrics()) {
                 if (metric.timestamp().isPresent()) {
-                    return failure(timestampMistake(family, metric));
+                    return failure(timestampError(family, metric));
                 }
             }
         }
@@ -118,14 +118,14 @@ public final class PushCommands {
                 checkNames(family.metadata(), typeOf);
             }
         }
-        if (!mistakes.isEmpty()) {
-            return failure(mistakes.text());
+        if (!errors.isEmpty()) {
+            return failure(errors.text());
         }
         return new Command.Push(
                 key, List.copyOf(families), scope, rules.checked(), rules.store(), source, Optional.empty());
     }
 
-    private static String timestampMistake(PushedFamily family, PushedMetric metric) {
+    private static String timestampError(PushedFamily family, PushedMetric metric) {
         return "pushed metrics must not have timestamps\nmetric \"" + Utf16.cut(family.name(), 100) + "\" "
                 + Utf16.cut(Label.format(metric.labels()), 200) + " has the timestamp "
                 + metric.timestamp().orElseThrow()
@@ -148,7 +148,7 @@ public final class PushCommands {
         for (int i = 0; i < metrics.size(); i++) {
             PushedMetric metric = metrics.get(i);
             if (i > 0 && PushedMetric.EXPOSITION_ORDER.compare(metric, metrics.get(i - 1)) == 0) {
-                mistakes.add(() -> describe(family, metric.labels())
+                errors.add(() -> describe(family, metric.labels())
                         + " was collected before with the same name and label values: this push contains it twice, as "
                         + pushedTwice(family, metric.labels()));
             }
@@ -199,25 +199,25 @@ public final class PushCommands {
     private void checkMetric(PushedFamily family, PushedMetric metric) {
         List<Label> labels = metric.labels();
         if (!metric.fitsType()) {
-            mistake(family, labels, "is not a " + family.type().name());
+            error(family, labels, "is not a " + family.type().name());
         }
         for (int i = 0; i < labels.size(); i++) {
             String name = labels.get(i).name();
             if (i > 0 && name.equals(labels.get(i - 1).name())) {
-                mistake(family, labels, "has two or more labels with the same name: " + name);
+                error(family, labels, "has two or more labels with the same name: " + name);
             } else if (name.startsWith("__")) {
-                mistake(family, labels, "has a label with an invalid name: " + name);
+                error(family, labels, "has a label with an invalid name: " + name);
             } else if (name.equals(SUMMARY_LABEL) && family.type() == MetricType.SUMMARY) {
-                mistake(family, labels, "must not have an explicit \"quantile\" label");
+                error(family, labels, "must not have an explicit \"quantile\" label");
             } else if (name.equals(HISTOGRAM_LABEL) && family.type().hasBuckets()) {
                 // The Pushgateway accepts this, and each line of the scrape then has two labels "le".
-                mistake(family, labels, "must not have an explicit \"le\" label");
+                error(family, labels, "must not have an explicit \"le\" label");
             }
         }
     }
 
-    private void mistake(PushedFamily family, List<Label> labels, String what) {
-        mistakes.add(() -> describe(family, labels) + " " + what);
+    private void error(PushedFamily family, List<Label> labels, String what) {
+        errors.add(() -> describe(family, labels) + " " + what);
     }
 
     private static String describe(PushedFamily family, List<Label> labels) {
@@ -230,11 +230,11 @@ public final class PushCommands {
             // Each collision is visible from both sides. It is reported from the side that the Pushgateway meets
             // second.
             if (CodePointOrder.compare(other.name(), name) < 0) {
-                mistakes.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type()));
+                errors.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type()));
             }
         }
         if (ReservedFamilies.isPrefixed(name)) {
-            mistakes.add(() -> "metric family " + name + " is reserved: names that begin with "
+            errors.add(() -> "metric family " + name + " is reserved: names that begin with "
                     + ReservedFamilies.PREFIX + " are the gateway's own");
         }
         if (!rules.checked()) {
@@ -242,12 +242,12 @@ public final class PushCommands {
         }
         MetricType own = ReservedFamilies.typeOf(name);
         if (own != null && !own.fits(family.type())) {
-            mistakes.add(() -> "gathered metric family " + name + " has type "
+            errors.add(() -> "gathered metric family " + name + " has type "
                     + family.type().name() + " but should have " + own.name()
                     + ": the gateway exposes a metric of this name itself");
         }
         for (NameClashes.Colliding other : NameClashes.of(name, family.type(), ReservedFamilies::typeOf)) {
-            mistakes.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type())
+            errors.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type())
                     + ": the gateway exposes it itself");
         }
     }

@@ -195,7 +195,7 @@ public final class SelectorParser {
         }
         if (position < text.length() && text.charAt(position) == '{') {
             throw new InvalidParameterException(
-                    PARAMETER, mistake("only matchers: groups are selected by grouping labels, not by metric names"));
+                    PARAMETER, error("only matchers: groups are selected by grouping labels, not by metric names"));
         }
         return text.substring(start, position);
     }
@@ -295,10 +295,10 @@ public final class SelectorParser {
     }
 
     private InvalidParameterException expected(String what) {
-        return new InvalidParameterException(PARAMETER, mistake(what));
+        return new InvalidParameterException(PARAMETER, error(what));
     }
 
-    private String mistake(String expected) {
+    private String error(String expected) {
         String found = position >= text.length()
                 ? "the end"
                 : "\"" + text.substring(position, Math.min(text.length(), position + 20)) + "\"";

@@ -74,7 +74,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                         .setOutput(ping.output())
                         .setSettings(RulesCodec.encodeSettings(ping.settings()))
                         .setHost(ping.host())
-                        .setMistake(ping.mistake())
+                        .setMistake(ping.error())
                         .setChecked(ping.checked())
                         .setLimits(encode(ping.limits()))
                         .setSource(ping.source()))

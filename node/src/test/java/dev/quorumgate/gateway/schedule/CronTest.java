@@ -85,7 +85,7 @@ class CronTest {
             0 0 30 2 *             | does not occur
             0 0 31 apr,jun *       | does not occur
             """)
-    void namesTheMistake(String text, String message) {
+    void namesTheError(String text, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> Cron.parse(text)).withMessageContaining(message);
     }
 

@@ -118,7 +118,7 @@ class ApiV2Test extends SharedServer {
         assertThat(path(second.get("groups").get(0))).isEqualTo("/job/b");
     }
 
-    static Stream<Arguments> mistakes() {
+    static Stream<Arguments> errors() {
         return Stream.of(
                 Arguments.of("limit=1001", "limit", "limit: expected a whole number from 1 to 1000, got \"1001\""),
                 Arguments.of("limit=1&limit=2", "limit", "limit occurs 2 times; use it once"),
@@ -151,7 +151,7 @@ class ApiV2Test extends SharedServer {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("mistakes")
+    @MethodSource("errors")
     void explainsWhatIsWrongWithAQuery(String query, String parameter, String detail) throws IOException {
         Reply reply = server.get(GROUPS + "?" + encoded(query));
 

@@ -27,12 +27,12 @@ class WebConfigReaderTest {
     private static final String TLS = "tls_server_config:\n  cert_file: a\n  key_file: b\n";
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("mistakes")
+    @MethodSource("errors")
     void reportsTheMistakeAndItsPosition(String name, String text, String problem) {
         assertThat(problems(text)).singleElement().asString().startsWith("/etc/web.yml:" + problem);
     }
 
-    static Stream<Arguments> mistakes() {
+    static Stream<Arguments> errors() {
         return Stream.of(
                 arguments("no mapping", "hello", "1:1: expected a mapping"),
                 arguments(

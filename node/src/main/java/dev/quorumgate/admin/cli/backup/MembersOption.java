@@ -21,22 +21,22 @@ final class MembersOption {
      * The list of members.
      *
      * @param node that must be in it
-     * @param mistake creates the exception for an invalid list
+     * @param error creates the exception for an invalid list
      */
-    static InitialMembers parse(String text, String node, Function<String, ? extends RuntimeException> mistake) {
+    static InitialMembers parse(String text, String node, Function<String, ? extends RuntimeException> error) {
         List<String> problems = new ArrayList<>();
         InitialMembers members = MemberListParser.parse(text, problems::add)
-                .orElseThrow(() -> mistake.apply("--members: " + String.join("; ", problems)));
+                .orElseThrow(() -> error.apply("--members: " + String.join("; ", problems)));
         if (members.named(node).isEmpty()) {
-            throw mistake.apply(
+            throw error.apply(
                     "--members: '" + node + "' is not in '" + text + "'; --node must name a member of that list");
         }
         return members;
     }
 
     /** A node that is only reachable from its own machine, with the name and address of a first start without flags. */
-    static Member alone(String node, Function<String, ? extends RuntimeException> mistake) {
+    static Member alone(String node, Function<String, ? extends RuntimeException> error) {
         String list = node + "=127.0.0.1:" + RAFT_PORT;
-        return parse(list, node, mistake).all().get(0);
+        return parse(list, node, error).all().get(0);
     }
 }

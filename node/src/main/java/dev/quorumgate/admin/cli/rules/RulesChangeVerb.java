@@ -62,7 +62,7 @@ abstract class RulesChangeVerb extends ClusterVerb {
                                 .setChange(request)
                                 .setVersion(version.getAsLong())
                                 .build()));
-        reply.getMistakesList().forEach(mistake -> say(file + ":" + mistake));
+        reply.getMistakesList().forEach(error -> say(file + ":" + error));
         if (reply.getMistakesCount() > 0) {
             throw new CliException(ExitCode.USAGE, "the rules are invalid; nothing was changed");
         }

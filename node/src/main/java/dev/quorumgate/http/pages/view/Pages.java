@@ -66,8 +66,8 @@ public final class Pages {
     }
 
     /** Takes the place of any list whose search or parameters are invalid. */
-    public static byte[] invalid(PageLayout frame, String search, String mistake) {
-        return rendered(out -> JteinvalidGenerated.render(out, null, frame, search, mistake));
+    public static byte[] invalid(PageLayout frame, String search, String error) {
+        return rendered(out -> JteinvalidGenerated.render(out, null, frame, search, error));
     }
 
     public static byte[] rules(PageLayout frame, RulesPage page) {

@@ -92,9 +92,9 @@ final class ResourceReader {
         // A level ends with a point without a value, and a total stays.
         Stream<Point> points = pointsOf(metric)
                 .filter(point -> point.hasValue() || temporality.equals(Optional.of(Temporality.CURRENT)));
-        Optional<String> mistake = mistakeIn(metadata.name(), temporality);
-        if (mistake.isPresent()) {
-            refuse(metric, points.count(), mistake.get());
+        Optional<String> error = errorIn(metadata.name(), temporality);
+        if (error.isPresent()) {
+            refuse(metric, points.count(), error.get());
             return;
         }
         long ofMetric = Stream.of(
@@ -119,7 +119,7 @@ final class ResourceReader {
         }
     }
 
-    private Optional<String> mistakeIn(String name, Optional<Temporality> temporality) {
+    private Optional<String> errorIn(String name, Optional<Temporality> temporality) {
         if (job.length() > NAME_LENGTH_MAX) {
             return Optional.of("belongs to a service whose name has more than " + NAME_LENGTH_MAX + " characters");
         }

@@ -51,7 +51,7 @@ final class HistogramMessage {
     private double zeroThreshold;
     private long zeroCount;
     private double zeroCountFloat;
-    private @Nullable String mistake;
+    private @Nullable String error;
 
     HistogramMessage(WireReader reader, LabelPairs pairs) {
         this.reader = reader;
@@ -68,10 +68,10 @@ final class HistogramMessage {
         reader.leave(entered);
         noteUnlessPopulation("sample_count_float", countFloat);
         noteUnlessPopulation("zero_count_float", zeroCountFloat);
-        if (mistake == null && isNative()) {
-            mistake = nativeMistake();
+        if (error == null && isNative()) {
+            error = nativeError();
         }
-        return mistake;
+        return error;
     }
 
     private void readField(int tag) throws WireFormatException, MalformedPushException {
@@ -114,14 +114,14 @@ final class HistogramMessage {
         }
         reader.leave(entered);
         noteUnlessPopulation("cumulative_count_float", population);
-        if (!bounds.add(bound) && mistake == null) {
-            mistake = "second bucket with upper bound " + Decimals.format(bound);
+        if (!bounds.add(bound) && error == null) {
+            error = "second bucket with upper bound " + Decimals.format(bound);
         }
     }
 
     private void noteUnlessPopulation(String field, double value) {
-        if (!(value >= 0) && mistake == null) {
-            mistake = field + " must be a number of at least 0, got " + Decimals.format(value);
+        if (!(value >= 0) && error == null) {
+            error = field + " must be a number of at least 0, got " + Decimals.format(value);
         }
     }
 
@@ -129,7 +129,7 @@ final class HistogramMessage {
         return !negative.isEmpty() || !positive.isEmpty() || zeroThreshold != 0 || zeroCount != 0 || zeroCountFloat > 0;
     }
 
-    private @Nullable String nativeMistake() {
+    private @Nullable String nativeError() {
         if (schema < NativeSchemas.MIN || schema > NativeSchemas.MAX) {
             return "schema must be from " + NativeSchemas.MIN + " to " + NativeSchemas.MAX + ", got " + schema;
         }
@@ -138,15 +138,15 @@ final class HistogramMessage {
         }
         // Prometheus decides by the same rule which buckets it reads.
         boolean floats = countFloat > 0 || zeroCountFloat > 0;
-        String found = negative.mistake(floats);
+        String found = negative.error(floats);
         if (found == null) {
-            found = positive.mistake(floats);
+            found = positive.error(floats);
         }
         // Sums of floats are not exact, so they are not compared.
-        return found != null || floats ? found : countMistake();
+        return found != null || floats ? found : countError();
     }
 
-    private @Nullable String countMistake() {
+    private @Nullable String countError() {
         long inBuckets = Counts.add(Counts.add(negative.total(), positive.total()), zeroCount);
         int comparison = Long.compareUnsigned(inBuckets, count);
         // An observation of NaN counts but is in no bucket.

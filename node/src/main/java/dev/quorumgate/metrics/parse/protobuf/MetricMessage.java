@@ -41,7 +41,7 @@ public final class MetricMessage {
     private Optional<String> timestamp = Optional.empty();
 
     /** The first mistake in the values of the metric, which is reported when all its labels are known. */
-    private @Nullable String mistake;
+    private @Nullable String error;
 
     MetricMessage(byte[] body, WireReader reader, FamilyMetadata family, ParserMemory memory) {
         this.body = body;
@@ -56,7 +56,7 @@ public final class MetricMessage {
         held.clear();
         value.reset();
         timestamp = Optional.empty();
-        mistake = null;
+        error = null;
         int entered = reader.enter();
         int copied = reader.position();
         for (int at = copied, tag = reader.nextTag(); tag != 0; at = reader.position(), tag = reader.nextTag()) {
@@ -70,9 +70,9 @@ public final class MetricMessage {
         }
         byte[] bytes = valueWith(copied, reader.position());
         reader.leave(entered);
-        if (mistake != null) {
+        if (error != null) {
             throw new MalformedPushException(
-                    "metric " + GoQuote.quote(family.name()) + " " + Label.format(labels) + ": " + mistake);
+                    "metric " + GoQuote.quote(family.name()) + " " + Label.format(labels) + ": " + error);
         }
         return new PushedMetric(labels, bytes, timestamp, fitsType());
     }
@@ -133,8 +133,8 @@ public final class MetricMessage {
     }
 
     private void note(@Nullable String found) {
-        if (mistake == null) {
-            mistake = found;
+        if (error == null) {
+            error = found;
         }
     }
 

@@ -16,15 +16,15 @@ final class NativeBuckets {
     private final String side;
     private long spans;
     private long bucketsInSpans;
-    private @Nullable String spanMistake;
+    private @Nullable String spanError;
 
     private long deltas;
     private long lastCount;
     private long total;
-    private @Nullable String deltaMistake;
+    private @Nullable String deltaError;
 
     private long counts;
-    private @Nullable String countMistake;
+    private @Nullable String countError;
 
     /** For the buckets of one sign, {@code negative} or {@code positive}. */
     NativeBuckets(String side) {
@@ -45,8 +45,8 @@ final class NativeBuckets {
         reader.leave(entered);
         spans++;
         bucketsInSpans += length;
-        if (spans > 1 && offset < 0 && spanMistake == null) {
-            spanMistake = "span number " + spans + " has offset " + offset + ", which must not be negative";
+        if (spans > 1 && offset < 0 && spanError == null) {
+            spanError = "span number " + spans + " has offset " + offset + ", which must not be negative";
         }
     }
 
@@ -70,8 +70,8 @@ final class NativeBuckets {
     void addDelta(long delta) {
         deltas++;
         lastCount += delta;
-        if (lastCount < 0 && deltaMistake == null) {
-            deltaMistake = "bucket number " + deltas + " has observation count of " + lastCount;
+        if (lastCount < 0 && deltaError == null) {
+            deltaError = "bucket number " + deltas + " has observation count of " + lastCount;
         }
         total = Counts.add(total, lastCount);
     }
@@ -79,8 +79,8 @@ final class NativeBuckets {
     /** Takes the count of the next bucket. */
     void addCount(double count) {
         counts++;
-        if (!(count >= 0) && countMistake == null) {
-            countMistake = "bucket number " + counts + " has observation count of " + Decimals.format(count);
+        if (!(count >= 0) && countError == null) {
+            countError = "bucket number " + counts + " has observation count of " + Decimals.format(count);
         }
     }
 
@@ -90,14 +90,14 @@ final class NativeBuckets {
 
     /** What is wrong with them as buckets of a histogram of floats, or of integers; null if nothing is. */
     @Nullable
-    String mistake(boolean floats) {
+    String error(boolean floats) {
         long buckets = floats ? counts : deltas;
-        String found = spanMistake;
+        String found = spanError;
         if (found == null && bucketsInSpans != buckets) {
             found = "spans need " + bucketsInSpans + " buckets, have " + buckets + " buckets";
         }
         if (found == null) {
-            found = floats ? countMistake : deltaMistake;
+            found = floats ? countError : deltaError;
         }
         return found == null ? null : side + " side: " + found;
     }

@@ -12,7 +12,7 @@ final class SummaryMessage {
 
     private final WireReader reader;
     private final DistinctBounds quantiles = new DistinctBounds();
-    private @Nullable String mistake;
+    private @Nullable String error;
 
     SummaryMessage(WireReader reader) {
         this.reader = reader;
@@ -30,7 +30,7 @@ final class SummaryMessage {
             }
         }
         reader.leave(entered);
-        return mistake;
+        return error;
     }
 
     private void readQuantile() throws WireFormatException {
@@ -44,8 +44,8 @@ final class SummaryMessage {
             }
         }
         reader.leave(entered);
-        if (!quantiles.add(quantile) && mistake == null) {
-            mistake = "second quantile " + Decimals.format(quantile);
+        if (!quantiles.add(quantile) && error == null) {
+            error = "second quantile " + Decimals.format(quantile);
         }
     }
 }

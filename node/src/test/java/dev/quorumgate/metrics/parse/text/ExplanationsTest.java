@@ -92,7 +92,7 @@ class ExplanationsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("advice")
-    void saysWhatToDo(String mistake, String body, String expected) {
+    void saysWhatToDo(String error, String body, String expected) {
         String refusal = refusal(body);
 
         assertThat(refusal.lines()).hasSize(4);
