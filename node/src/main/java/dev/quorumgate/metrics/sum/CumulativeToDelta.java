@@ -95,38 +95,38 @@ public final class CumulativeToDelta {
 
     /** Returns the difference, with the exemplars of the values that have increased. */
     public static Metric between(Metric earlier, Metric later) throws NotAddableException {
-        Metric.Builder gain = later.toBuilder();
+        Metric.Builder delta = later.toBuilder();
         if (later.hasCounter()) {
-            Counter.Builder counter = gain.getCounterBuilder();
+            Counter.Builder counter = delta.getCounterBuilder();
             counter.setValue(counter.getValue() - earlier.getCounter().getValue());
             if (counter.getValue() == 0) {
                 counter.clearExemplar();
             }
         } else if (later.hasSummary()) {
-            Summary.Builder summary = gain.getSummaryBuilder();
+            Summary.Builder summary = delta.getSummaryBuilder();
             summary.setSampleCount(
                             summary.getSampleCount() - earlier.getSummary().getSampleCount())
                     .setSampleSum(summary.getSampleSum() - earlier.getSummary().getSampleSum());
         } else {
-            subtract(earlier.getHistogram(), gain.getHistogramBuilder());
+            subtract(earlier.getHistogram(), delta.getHistogramBuilder());
         }
-        return gain.build();
+        return delta.build();
     }
 
-    private static void subtract(Histogram earlier, Histogram.Builder gain) throws NotAddableException {
-        gain.setSampleCount(gain.getSampleCount() - earlier.getSampleCount());
-        if (gain.hasSampleSum()) {
-            gain.setSampleSum(gain.getSampleSum() - earlier.getSampleSum());
+    private static void subtract(Histogram earlier, Histogram.Builder delta) throws NotAddableException {
+        delta.setSampleCount(delta.getSampleCount() - earlier.getSampleCount());
+        if (delta.hasSampleSum()) {
+            delta.setSampleSum(delta.getSampleSum() - earlier.getSampleSum());
         }
-        if (gain.getSampleCount() == 0) {
-            gain.clearExemplars();
+        if (delta.getSampleCount() == 0) {
+            delta.clearExemplars();
         }
-        if (gain.getBucketCount() != earlier.getBucketCount()) {
+        if (delta.getBucketCount() != earlier.getBucketCount()) {
             throw new NotAddableException("it has other buckets than in the previous export of its sender");
         }
         long below = 0;
-        for (int i = 0; i < gain.getBucketCount(); i++) {
-            Bucket.Builder bucket = gain.getBucketBuilder(i);
+        for (int i = 0; i < delta.getBucketCount(); i++) {
+            Bucket.Builder bucket = delta.getBucketBuilder(i);
             bucket.setCumulativeCount(
                     bucket.getCumulativeCount() - earlier.getBucket(i).getCumulativeCount());
             if (bucket.getCumulativeCount() < below) {
@@ -137,14 +137,14 @@ public final class CumulativeToDelta {
             }
             below = bucket.getCumulativeCount();
         }
-        if (gain.hasSchema()) {
-            subtractNative(earlier, gain);
+        if (delta.hasSchema()) {
+            subtractNative(earlier, delta);
         }
     }
 
     /** The resolution of a process falls as its values spread. */
-    private static void subtractNative(Histogram earlier, Histogram.Builder gain) throws NotAddableException {
-        Histogram later = gain.build();
+    private static void subtractNative(Histogram earlier, Histogram.Builder delta) throws NotAddableException {
+        Histogram later = delta.build();
         int schema = Math.min(earlier.getSchema(), later.getSchema());
         NativeBucketSum negative = NativeBucketSum.ofNegative(later, schema);
         NativeBucketSum positive = NativeBucketSum.ofPositive(later, schema);
@@ -153,7 +153,7 @@ public final class CumulativeToDelta {
                 || !positive.subtract(NativeBucketSum.ofPositive(earlier, schema))) {
             throw shrunk();
         }
-        gain.setSchema(schema)
+        delta.setSchema(schema)
                 .setZeroCount(later.getZeroCount() - earlier.getZeroCount())
                 .clearNegativeSpan()
                 .clearNegativeDelta()
@@ -161,8 +161,8 @@ public final class CumulativeToDelta {
                 .clearPositiveDelta()
                 .addAllNegativeSpan(negative.spans())
                 .addAllPositiveSpan(positive.spans());
-        negative.forEachDelta(gain::addNegativeDelta);
-        positive.forEachDelta(gain::addPositiveDelta);
+        negative.forEachDelta(delta::addNegativeDelta);
+        positive.forEachDelta(delta::addPositiveDelta);
     }
 
     private static NotAddableException shrunk() {

@@ -48,33 +48,33 @@ final class Format7Export implements ExportAggregator {
     public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
         return totals.add(
                 stored,
-                slice.increment(gains(slice), aggregation, totals::spend),
+                slice.increment(deltas(slice), aggregation, totals::spend),
                 Increment.Origin.EXPORT,
                 warning -> {});
     }
 
-    private MetricFamily gains(ExportSlice slice) throws NotAddableException {
+    private MetricFamily deltas(ExportSlice slice) throws NotAddableException {
         totals.spend(slice.positions().size());
         MetricFamily family = slice.family();
         if (slice.metric().temporality() != Temporality.CUMULATIVE) {
             return family;
         }
-        MetricFamily.Builder gains = new MetricFamily.Builder();
+        MetricFamily.Builder deltas = new MetricFamily.Builder();
         MetricCursor point = family.cursor();
         for (int i = 0; point.nextMetric(); i++) {
             try {
-                gains.add(
+                deltas.add(
                         point,
-                        gain(slice.metric().streams().get(slice.positions().get(i)), point.value()));
+                        delta(slice.metric().streams().get(slice.positions().get(i)), point.value()));
             } catch (NotAddableException e) {
                 throw e.about(family.name() + Label.format(point.labels()));
             }
         }
-        return gains.build(family.metadata());
+        return deltas.build(family.metadata());
     }
 
     /** Returns what a cumulative value adds to its total. For a repeated or a late one, that is a value of zero. */
-    private byte[] gain(StreamIds stream, byte[] fields) throws NotAddableException {
+    private byte[] delta(StreamIds stream, byte[] fields) throws NotAddableException {
         Metric earlier = senders.latest(stream, fields.length);
         Metric value = CumulativeToDelta.decode(fields);
         if (earlier == null ? senders.isLost(stream, value, 0) : !CumulativeToDelta.isAhead(value, earlier)) {

@@ -107,8 +107,8 @@ final class ProcessExport implements ExportAggregator {
             tables.gaugeWrites(key).put(family.name(), GaugeWrite.ADDED);
         }
         values.add(sent, temporality);
-        MetricFamily gains = temporality == Temporality.DELTA ? ProcessPoints.withSums(family) : points.gains(sent);
-        return totals.addUnderSharedName(stored, gains, GaugeMode.SUM, Increment.Origin.EXPORT);
+        MetricFamily deltas = temporality == Temporality.DELTA ? ProcessPoints.withSums(family) : points.deltas(sent);
+        return totals.addUnderSharedName(stored, deltas, GaugeMode.SUM, Increment.Origin.EXPORT);
     }
 
     private boolean isLevel(@Nullable GroupFamily stored, MetricFamily family, Temporality temporality)

@@ -71,20 +71,20 @@ final class ProcessPoints {
     }
 
     /** Returns what cumulative values add. For a repeated or a late one, that is zero. */
-    MetricFamily gains(KeyedPoints points) throws NotAddableException {
-        MetricFamily.Builder gains = new MetricFamily.Builder();
+    MetricFamily deltas(KeyedPoints points) throws NotAddableException {
+        MetricFamily.Builder deltas = new MetricFamily.Builder();
         MetricCursor point = points.family().cursor();
 
         for (int i = 0; point.nextMetric(); i++) {
-            gains.add(
+            deltas.add(
                     point,
-                    gain(points.places().get(i), point.value(), points.family().name())
+                    delta(points.places().get(i), point.value(), points.family().name())
                             .toByteArray());
         }
-        return gains.build(points.family().metadata());
+        return deltas.build(points.family().metadata());
     }
 
-    private Metric gain(DataPointKey place, byte[] fields, String name) throws NotAddableException {
+    private Metric delta(DataPointKey place, byte[] fields, String name) throws NotAddableException {
         Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, name));
         StreamIds stream = streamOf(place);
         Metric earlier = senders.latest(stream, fields.length);
