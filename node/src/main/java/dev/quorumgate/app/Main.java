@@ -33,8 +33,8 @@ public final class Main {
                     "quorumgate: the command is empty; 'quorumgate help' lists the commands, 'quorumgate serve' runs a node");
             System.exit(NodeExitCode.USAGE.number());
         }
-        String verb = arguments.isEmpty() ? "" : arguments.get(0);
-        switch (verb) {
+        String command = arguments.isEmpty() ? "" : arguments.get(0);
+        switch (command) {
             case "serve" -> ServeCommand.run(arguments.subList(1, arguments.size()));
             case "--version" -> System.out.print(BuildInfo.load().text());
             case "help" ->
@@ -46,13 +46,13 @@ public final class Main {
             case "--help-long", "--help-man" -> System.out.print(Cli.usage() + "\n" + ServeCommand.flagsText());
             default -> {
                 // like a Pushgateway, which is started with flags only, or without any arguments
-                if (verb.isEmpty()
-                        || verb.startsWith("@")
-                        || (verb.startsWith("--") && !SubcommandFinder.isCommonFlag(verb))) {
+                if (command.isEmpty()
+                        || command.startsWith("@")
+                        || (command.startsWith("--") && !SubcommandFinder.isCommonFlag(command))) {
                     ServeCommand.run(arguments);
                     return;
                 }
-                if (WORK_ON_FILES.contains(verb)) {
+                if (WORK_ON_FILES.contains(command)) {
                     Logging.silence();
                 }
                 System.exit(Cli.run(arguments, writer(System.out), writer(System.err)));

@@ -65,7 +65,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void theirFlagsAndVerbsExist() throws Exception {
+    void theirFlagsAndCommandsExist() throws Exception {
         Build.publishNodeJar();
         String help = Shell.require(
                 List.of(DOCKER.resolveSibling("scripts/quorumgate").toString(), "serve", "--help"));

@@ -34,7 +34,7 @@ class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\\n]*`");
     /** Without what the launcher alone knows. */
-    private static final Pattern VERB =
+    private static final Pattern COMMAND =
             Pattern.compile("(?:^ {4}|`)(?:sudo )?quorumgate ((?!serve|prepare|help)[a-z][^`\\n]*)", Pattern.MULTILINE);
 
     private static final Pattern REMOVED_FROM_PACKAGES = Pattern.compile("rm -r \\S*/docs/\\{(.*?)}");
@@ -90,12 +90,12 @@ class DocumentsTest {
 
     @Tag("long")
     @Test
-    void documentedVerbsExist(TestRun run) throws Exception {
+    void documentedCommandsExist(TestRun run) throws Exception {
         Set<List<String>> commands = new LinkedHashSet<>();
         for (Path document : documents()) {
             if (Stream.of("docker", "docs")
                     .anyMatch(folder -> document.startsWith(Build.root().resolve(folder)))) {
-                VERB.matcher(Files.readString(document).replace("\\\n", " "))
+                COMMAND.matcher(Files.readString(document).replace("\\\n", " "))
                         .results()
                         .map(command -> words(command.group(1)))
                         .forEach(commands::add);

@@ -400,9 +400,9 @@ class LauncherTest {
         return optionsOnJava25(variable, "status");
     }
 
-    private String optionsOnJava25(String variable, String verb) throws Exception {
+    private String optionsOnJava25(String variable, String command) throws Exception {
         Files.writeString(parent.resolve("java/release"), "JAVA_VERSION=\"25\"\n");
-        return run(List.of("PRINT_OPTIONS=yes", variable), parent, verb);
+        return run(List.of("PRINT_OPTIONS=yes", variable), parent, command);
     }
 
     /** Returns the options of a node's JVM, in a namespace that has this much memory and this limit for its control group. */

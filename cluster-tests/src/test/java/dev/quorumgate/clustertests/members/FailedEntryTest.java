@@ -221,14 +221,14 @@ class FailedEntryTest {
     }
 
     /** Runs a command of the procedure, with the paths and addresses of a node. */
-    private static Cli.Result runFromTheManual(String verb, FaultyBuild build, TestCluster cluster, ClusterNode node)
+    private static Cli.Result runFromTheManual(String command, FaultyBuild build, TestCluster cluster, ClusterNode node)
             throws Exception {
         String procedure = Files.readString(Build.root().resolve("docs/operating/recovery.md"))
                 .split("## An entry cannot be applied", 2)[1];
         String line = procedure
                 .lines()
                 .map(each -> each.strip().replaceFirst("^sudo ", ""))
-                .filter(each -> each.startsWith("quorumgate " + verb))
+                .filter(each -> each.startsWith("quorumgate " + command))
                 .findFirst()
                 .orElseThrow();
         Map<String, String> here = Map.of(

@@ -201,9 +201,9 @@ class RecoverTest {
         TestCluster cluster = run.cluster().nodes(1).start();
         String folder = cluster.node("n1").storage().toString();
 
-        for (List<String> verb : List.of(List.of("recover", "plan"), List.of("recover", "apply", "--yes"))) {
+        for (List<String> command : List.of(List.of("recover", "plan"), List.of("recover", "apply", "--yes"))) {
             Cli.Result refused = cluster.cli()
-                    .run(Stream.concat(verb.stream(), Stream.of(folder)).toArray(String[]::new));
+                    .run(Stream.concat(command.stream(), Stream.of(folder)).toArray(String[]::new));
             assertThat(refused.exitCode()).isEqualTo(6);
             assertThat(refused.err())
                     .contains("is in use by process "

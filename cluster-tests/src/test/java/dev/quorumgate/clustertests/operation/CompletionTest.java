@@ -46,7 +46,7 @@ class CompletionTest {
             """;
 
     @Test
-    void bashKnowsVerbsAndFlags(TestRun run) throws Exception {
+    void bashKnowsCommandsAndFlags(TestRun run) throws Exception {
         Path script = script(run, "bash");
 
         assertThat(bash(script, "")).contains("status", "member", "import", "doctor", "backup");
@@ -61,7 +61,7 @@ class CompletionTest {
     }
 
     @Test
-    void fishKnowsTheSameVerbsAndTheirFlags(TestRun run) throws Exception {
+    void fishKnowsTheSameCommandsAndTheirFlags(TestRun run) throws Exception {
         assumeTrue(Shell.has("fish"), "skipped: the program 'fish' is missing");
         Path script = script(run, "fish");
 
@@ -80,7 +80,7 @@ class CompletionTest {
     }
 
     @Test
-    void zshCompletesVerbsAndFlags(TestRun run) throws Exception {
+    void zshCompletesCommandsAndFlags(TestRun run) throws Exception {
         assumeTrue(Shell.has("zsh"), "skipped: the program 'zsh' is missing");
         Path script = script(run, "zsh");
 

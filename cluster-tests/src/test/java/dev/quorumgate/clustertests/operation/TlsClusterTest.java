@@ -239,7 +239,7 @@ public class TlsClusterTest {
 
     @Tag("long")
     @Test
-    void theFilesOfTheVerbAreRenewedOneByOneWithoutAnAlarm(TestRun run) throws Exception {
+    void theFilesOfTheCommandAreRenewedOneByOneWithoutAnAlarm(TestRun run) throws Exception {
         Path tls = run.folder("tls");
         TestCluster cluster =
                 run.cluster().flags(flagsOfPort(run, "all", "cluster", "node")).build();

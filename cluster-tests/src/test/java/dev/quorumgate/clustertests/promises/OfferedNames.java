@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** The names that scripts and dashboards rely on. */
 final class OfferedNames {
-    private static final Pattern VERB = Pattern.compile("(?m)^  ([a-z][a-z-]*)  ");
+    private static final Pattern COMMAND = Pattern.compile("(?m)^  ([a-z][a-z-]*)  ");
     private static final Pattern OPTIONS = Pattern.compile("(?m)^ {2,6}(-[\\w.\\[\\]-]+(?:, -[\\w.-]+)*)");
     private static final Pattern VARIABLE = Pattern.compile("(QUORUMGATE_\\w+)");
     private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE (.*)");
@@ -26,7 +26,7 @@ final class OfferedNames {
         Set<String> names = new TreeSet<>();
         // Without the descriptions, whose lines may begin with another flag.
         addOptions("serve", Shell.require(installation.serveWith("--help")).replaceAll("(?m)^ {6}.*", ""), names);
-        addVerbs(installation.cli(), "", installation.cli().usage(), names);
+        addCommands(installation.cli(), "", installation.cli().usage(), names);
         return names;
     }
 
@@ -43,15 +43,15 @@ final class OfferedNames {
         return names;
     }
 
-    private static void addVerbs(LoadedCli cli, String before, String help, Set<String> names)
+    private static void addCommands(LoadedCli cli, String before, String help, Set<String> names)
             throws ReflectiveOperationException {
         int list = help.indexOf("Commands:");
-        for (String word : all(VERB, list < 0 ? "" : help.substring(list))) {
-            String verb = before + word;
-            String itsHelp = cli.run((verb + " --help").split(" ", -1)).out();
-            names.add(verb);
-            addOptions(verb, withSharedFlags(cli, itsHelp), names);
-            addVerbs(cli, verb + " ", itsHelp, names);
+        for (String word : all(COMMAND, list < 0 ? "" : help.substring(list))) {
+            String command = before + word;
+            String itsHelp = cli.run((command + " --help").split(" ", -1)).out();
+            names.add(command);
+            addOptions(command, withSharedFlags(cli, itsHelp), names);
+            addCommands(cli, command + " ", itsHelp, names);
         }
     }
 
@@ -68,10 +68,10 @@ final class OfferedNames {
                 .collect(Collectors.joining("", parts[0], ""));
     }
 
-    private static void addOptions(String verb, String help, Set<String> names) {
+    private static void addOptions(String command, String help, Set<String> names) {
         Stream.concat(all(OPTIONS, help).stream(), all(VARIABLE, help).stream())
                 .flatMap(spellings -> Stream.of(spellings.split(", ")))
-                .forEach(name -> names.add(verb + " " + name));
+                .forEach(name -> names.add(command + " " + name));
     }
 
     private static List<String> all(Pattern pattern, String text) {

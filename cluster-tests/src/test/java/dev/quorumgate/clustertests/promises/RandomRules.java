@@ -12,7 +12,7 @@ final class RandomRules {
         this.chance = chance;
     }
 
-    Action next(String job, String verb) {
+    Action next(String job, String command) {
         StringBuilder file = new StringBuilder(chance.of("", "# of the team\n", "---\n")).append("rules:\n");
         int rules = 1 + chance.below(2);
         for (int i = 0; i < rules; i++) {
@@ -31,7 +31,7 @@ final class RandomRules {
             file.append("access:\n  - {user: '*', may: [admin]}\n")
                     .append("  - {user: '*', match: '{zone=\"eu\"}', may: [push, delete, scrape]}\n");
         }
-        return new Action.Command(Kind.RULE_FILE, "rules " + verb + " FILE", file.toString());
+        return new Action.Command(Kind.RULE_FILE, "rules " + command + " FILE", file.toString());
     }
 
     Action forTotals(String job) {

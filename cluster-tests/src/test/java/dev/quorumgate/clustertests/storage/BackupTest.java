@@ -187,8 +187,8 @@ class BackupTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 60] ^= 1;
         Files.write(file, bytes);
-        for (String verb : List.of("inspect", "verify")) {
-            Cli.Result damaged = cli.run("backup", verb, name);
+        for (String command : List.of("inspect", "verify")) {
+            Cli.Result damaged = cli.run("backup", command, name);
             assertThat(damaged.exitCode()).isEqualTo(1);
             assertThat(damaged.err()).contains("the backup is damaged: the frame at byte ");
             assertThat(damaged.out()).isEmpty();

@@ -1,57 +1,57 @@
 package dev.quorumgate.admin.cli;
 
-import dev.quorumgate.admin.cli.backup.BackupInspectVerb;
-import dev.quorumgate.admin.cli.backup.BackupRestoreVerb;
-import dev.quorumgate.admin.cli.backup.BackupRewindVerb;
-import dev.quorumgate.admin.cli.backup.BackupSaveVerb;
-import dev.quorumgate.admin.cli.backup.BackupVerifyVerb;
-import dev.quorumgate.admin.cli.backup.RecoverApplyVerb;
-import dev.quorumgate.admin.cli.backup.RecoverPlanVerb;
-import dev.quorumgate.admin.cli.backup.SnapshotCreateVerb;
+import dev.quorumgate.admin.cli.backup.BackupInspectCommand;
+import dev.quorumgate.admin.cli.backup.BackupRestoreCommand;
+import dev.quorumgate.admin.cli.backup.BackupRewindCommand;
+import dev.quorumgate.admin.cli.backup.BackupSaveCommand;
+import dev.quorumgate.admin.cli.backup.BackupVerifyCommand;
+import dev.quorumgate.admin.cli.backup.RecoverApplyCommand;
+import dev.quorumgate.admin.cli.backup.RecoverPlanCommand;
+import dev.quorumgate.admin.cli.backup.SnapshotCreateCommand;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.ServerErrors;
-import dev.quorumgate.admin.cli.base.VerbGroup;
-import dev.quorumgate.admin.cli.base.VerbHelp;
-import dev.quorumgate.admin.cli.complete.CompletionVerb;
-import dev.quorumgate.admin.cli.doctor.DoctorVerb;
-import dev.quorumgate.admin.cli.group.GroupDeleteSeriesVerb;
-import dev.quorumgate.admin.cli.group.GroupDeleteVerb;
-import dev.quorumgate.admin.cli.group.GroupGetVerb;
-import dev.quorumgate.admin.cli.group.GroupListVerb;
-import dev.quorumgate.admin.cli.group.GroupRestoreVerb;
-import dev.quorumgate.admin.cli.group.JobListVerb;
-import dev.quorumgate.admin.cli.group.JobRefusedVerb;
-import dev.quorumgate.admin.cli.group.JobRetireVerb;
-import dev.quorumgate.admin.cli.group.PushVerb;
-import dev.quorumgate.admin.cli.group.TopVerb;
-import dev.quorumgate.admin.cli.group.WipeVerb;
-import dev.quorumgate.admin.cli.importing.ImportVerb;
-import dev.quorumgate.admin.cli.member.DrainVerb;
-import dev.quorumgate.admin.cli.member.LeaderShowVerb;
-import dev.quorumgate.admin.cli.member.LeaderStepDownVerb;
-import dev.quorumgate.admin.cli.member.LeaderTransferVerb;
-import dev.quorumgate.admin.cli.member.MemberAddVerb;
-import dev.quorumgate.admin.cli.member.MemberListVerb;
-import dev.quorumgate.admin.cli.member.MemberPromoteVerb;
-import dev.quorumgate.admin.cli.member.MemberRemoveVerb;
-import dev.quorumgate.admin.cli.member.MemberReplaceVerb;
-import dev.quorumgate.admin.cli.member.UndrainVerb;
-import dev.quorumgate.admin.cli.rules.RulesApplyVerb;
-import dev.quorumgate.admin.cli.rules.RulesDiffVerb;
-import dev.quorumgate.admin.cli.rules.RulesEditVerb;
-import dev.quorumgate.admin.cli.rules.RulesGetVerb;
-import dev.quorumgate.admin.cli.status.AlarmClearVerb;
-import dev.quorumgate.admin.cli.status.AlarmListVerb;
-import dev.quorumgate.admin.cli.status.HealthVerb;
-import dev.quorumgate.admin.cli.status.StatusVerb;
-import dev.quorumgate.admin.cli.status.VerifyVerb;
-import dev.quorumgate.admin.cli.status.VersionVerb;
-import dev.quorumgate.admin.cli.tls.TlsInitVerb;
-import dev.quorumgate.admin.cli.tls.TlsListVerb;
-import dev.quorumgate.admin.cli.tls.TlsNodeVerb;
-import dev.quorumgate.admin.cli.tls.TlsOperatorVerb;
-import dev.quorumgate.admin.cli.tls.TlsRenewVerb;
+import dev.quorumgate.admin.cli.base.ParentCommand;
+import dev.quorumgate.admin.cli.base.CommandHelp;
+import dev.quorumgate.admin.cli.complete.CompletionCommand;
+import dev.quorumgate.admin.cli.doctor.DoctorCommand;
+import dev.quorumgate.admin.cli.group.GroupDeleteSeriesCommand;
+import dev.quorumgate.admin.cli.group.GroupDeleteCommand;
+import dev.quorumgate.admin.cli.group.GroupGetCommand;
+import dev.quorumgate.admin.cli.group.GroupListCommand;
+import dev.quorumgate.admin.cli.group.GroupRestoreCommand;
+import dev.quorumgate.admin.cli.group.JobListCommand;
+import dev.quorumgate.admin.cli.group.JobRefusedCommand;
+import dev.quorumgate.admin.cli.group.JobRetireCommand;
+import dev.quorumgate.admin.cli.group.PushCliCommand;
+import dev.quorumgate.admin.cli.group.TopCommand;
+import dev.quorumgate.admin.cli.group.WipeCommand;
+import dev.quorumgate.admin.cli.importing.ImportCommand;
+import dev.quorumgate.admin.cli.member.DrainCommand;
+import dev.quorumgate.admin.cli.member.LeaderShowCommand;
+import dev.quorumgate.admin.cli.member.LeaderStepDownCommand;
+import dev.quorumgate.admin.cli.member.LeaderTransferCommand;
+import dev.quorumgate.admin.cli.member.MemberAddCommand;
+import dev.quorumgate.admin.cli.member.MemberListCommand;
+import dev.quorumgate.admin.cli.member.MemberPromoteCommand;
+import dev.quorumgate.admin.cli.member.MemberRemoveCommand;
+import dev.quorumgate.admin.cli.member.MemberReplaceCommand;
+import dev.quorumgate.admin.cli.member.UndrainCommand;
+import dev.quorumgate.admin.cli.rules.RulesApplyCommand;
+import dev.quorumgate.admin.cli.rules.RulesDiffCommand;
+import dev.quorumgate.admin.cli.rules.RulesEditCommand;
+import dev.quorumgate.admin.cli.rules.RulesGetCommand;
+import dev.quorumgate.admin.cli.status.AlarmClearCommand;
+import dev.quorumgate.admin.cli.status.AlarmListCommand;
+import dev.quorumgate.admin.cli.status.HealthCommand;
+import dev.quorumgate.admin.cli.status.StatusCommand;
+import dev.quorumgate.admin.cli.status.VerifyCommand;
+import dev.quorumgate.admin.cli.status.VersionCommand;
+import dev.quorumgate.admin.cli.tls.TlsInitCommand;
+import dev.quorumgate.admin.cli.tls.TlsListCommand;
+import dev.quorumgate.admin.cli.tls.TlsNodeCommand;
+import dev.quorumgate.admin.cli.tls.TlsOperatorCommand;
+import dev.quorumgate.admin.cli.tls.TlsRenewCommand;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.common.text.FileFailure;
 import io.grpc.StatusRuntimeException;
@@ -69,7 +69,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 public final class Cli {
     private static final String NAME = "quorumgate";
 
-    private static final List<String> VERBS = CommandGroups.commands();
+    private static final List<String> COMMANDS = CommandGroups.commands();
 
     /** A strong reference, so that the level of the logger stays. */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
@@ -79,7 +79,7 @@ public final class Cli {
     /** Runs a command and returns its exit code. */
     public static int run(List<String> arguments, PrintWriter out, PrintWriter err) {
         GRPC.setLevel(Level.OFF); // the failed call reports the same
-        CommandLine root = arguments.isEmpty() || !VERBS.contains(arguments.get(0))
+        CommandLine root = arguments.isEmpty() || !COMMANDS.contains(arguments.get(0))
                 ? tree().addSubcommand("serve", new Root()) // it is not for this command, but may have been meant
                 : treeOf(arguments.get(0));
         try {
@@ -97,115 +97,115 @@ public final class Cli {
 
     /** The text of {@code quorumgate help flags}. */
     public static String sharedFlags() {
-        CommandLine any = new CommandLine(new StatusVerb());
+        CommandLine any = new CommandLine(new StatusCommand());
         return "Flags that most commands share:\n"
-                + new VerbHelp(any.getCommandSpec(), CommandLine.Help.defaultColorScheme(Ansi.OFF)).sharedOptionList();
+                + new CommandHelp(any.getCommandSpec(), CommandLine.Help.defaultColorScheme(Ansi.OFF)).sharedOptionList();
     }
 
-    static Set<String> verbs() {
-        return Set.copyOf(VERBS);
+    static Set<String> commands() {
+        return Set.copyOf(COMMANDS);
     }
 
-    static Set<String> subcommandsOf(String verb) {
-        return verb(verb).getSubcommands().keySet();
+    static Set<String> subcommandsOf(String command) {
+        return command(command).getSubcommands().keySet();
     }
 
     /** All commands. */
     public static CommandLine tree() {
-        return treeOf(VERBS.toArray(String[]::new));
+        return treeOf(COMMANDS.toArray(String[]::new));
     }
 
     /** Building all commands takes longer than running most of them. */
-    private static CommandLine treeOf(String... verbs) {
+    private static CommandLine treeOf(String... commands) {
         CommandLine root = new CommandLine(new Root());
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
-        for (String verb : verbs) {
-            root.addSubcommand(verb, verb(verb));
+        for (String command : commands) {
+            root.addSubcommand(command, command(command));
         }
         return root.setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
-                .setHelpFactory(VerbHelp::new)
+                .setHelpFactory(CommandHelp::new)
                 .setParameterExceptionHandler(Cli::mistaken)
                 .setExecutionExceptionHandler((failure, command, parsed) -> failed(failure, command));
     }
 
-    private static CommandLine verb(String name) {
+    private static CommandLine command(String name) {
         return switch (name) {
-            case "status" -> new CommandLine(new StatusVerb());
-            case "health" -> new CommandLine(new HealthVerb());
+            case "status" -> new CommandLine(new StatusCommand());
+            case "health" -> new CommandLine(new HealthCommand());
             case "member" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "Add, replace and remove members.",
                         List.of(
-                                new MemberListVerb(),
-                                new MemberAddVerb(),
-                                new MemberPromoteVerb(),
-                                new MemberRemoveVerb(),
-                                new MemberReplaceVerb()));
+                                new MemberListCommand(),
+                                new MemberAddCommand(),
+                                new MemberPromoteCommand(),
+                                new MemberRemoveCommand(),
+                                new MemberReplaceCommand()));
             case "leader" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "Show or change the leader.",
-                        List.of(new LeaderShowVerb(), new LeaderTransferVerb(), new LeaderStepDownVerb()));
-            case "drain" -> new CommandLine(new DrainVerb());
-            case "undrain" -> new CommandLine(new UndrainVerb());
-            case "snapshot" -> VerbGroup.of(name, "Manage snapshots.", List.of(new SnapshotCreateVerb()));
-            case "verify" -> new CommandLine(new VerifyVerb());
+                        List.of(new LeaderShowCommand(), new LeaderTransferCommand(), new LeaderStepDownCommand()));
+            case "drain" -> new CommandLine(new DrainCommand());
+            case "undrain" -> new CommandLine(new UndrainCommand());
+            case "snapshot" -> ParentCommand.of(name, "Manage snapshots.", List.of(new SnapshotCreateCommand()));
+            case "verify" -> new CommandLine(new VerifyCommand());
             case "alarm" ->
-                VerbGroup.of(name, "List and clear alarms.", List.of(new AlarmListVerb(), new AlarmClearVerb()));
+                ParentCommand.of(name, "List and clear alarms.", List.of(new AlarmListCommand(), new AlarmClearCommand()));
             case "job" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "Show which jobs are overdue or failing and why, and retire them.",
-                        List.of(new JobListVerb(), new JobRefusedVerb(), new JobRetireVerb()));
+                        List.of(new JobListCommand(), new JobRefusedCommand(), new JobRetireCommand()));
             case "group" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "List, show, delete and restore metric groups and their series.",
                         List.of(
-                                new GroupListVerb(),
-                                new GroupGetVerb(),
-                                new GroupDeleteVerb(),
-                                new GroupDeleteSeriesVerb(),
-                                new GroupRestoreVerb()));
+                                new GroupListCommand(),
+                                new GroupGetCommand(),
+                                new GroupDeleteCommand(),
+                                new GroupDeleteSeriesCommand(),
+                                new GroupRestoreCommand()));
             case "rules" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "Manage the rules for TTL, limits, schedules, aggregation and access.",
-                        List.of(new RulesGetVerb(), new RulesEditVerb(), new RulesDiffVerb(), new RulesApplyVerb()));
-            case "push" -> new CommandLine(new PushVerb());
-            case "wipe" -> new CommandLine(new WipeVerb());
-            case "top" -> new CommandLine(new TopVerb());
+                        List.of(new RulesGetCommand(), new RulesEditCommand(), new RulesDiffCommand(), new RulesApplyCommand()));
+            case "push" -> new CommandLine(new PushCliCommand());
+            case "wipe" -> new CommandLine(new WipeCommand());
+            case "top" -> new CommandLine(new TopCommand());
             case "backup" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "Save, check and restore backups.",
                         List.of(
-                                new BackupSaveVerb(),
-                                new BackupInspectVerb(),
-                                new BackupVerifyVerb(),
-                                new BackupRewindVerb(),
-                                new BackupRestoreVerb()));
+                                new BackupSaveCommand(),
+                                new BackupInspectCommand(),
+                                new BackupVerifyCommand(),
+                                new BackupRewindCommand(),
+                                new BackupRestoreCommand()));
             case "recover" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "Start a new cluster after a permanent loss of quorum.",
-                        List.of(new RecoverPlanVerb(), new RecoverApplyVerb()));
+                        List.of(new RecoverPlanCommand(), new RecoverApplyCommand()));
             case "tls" ->
-                VerbGroup.of(
+                ParentCommand.of(
                         name,
                         "Create and renew certificates.",
                         List.of(
-                                new TlsInitVerb(),
-                                new TlsNodeVerb(),
-                                new TlsOperatorVerb(),
-                                new TlsRenewVerb(),
-                                new TlsListVerb()));
-            case "doctor" -> new CommandLine(new DoctorVerb());
-            case "import" -> new CommandLine(new ImportVerb());
-            case "version" -> new CommandLine(new VersionVerb());
-            case "completion" -> new CommandLine(new CompletionVerb(Cli::tree));
+                                new TlsInitCommand(),
+                                new TlsNodeCommand(),
+                                new TlsOperatorCommand(),
+                                new TlsRenewCommand(),
+                                new TlsListCommand()));
+            case "doctor" -> new CommandLine(new DoctorCommand());
+            case "import" -> new CommandLine(new ImportCommand());
+            case "version" -> new CommandLine(new VersionCommand());
+            case "completion" -> new CommandLine(new CompletionCommand(Cli::tree));
             default -> throw new IllegalArgumentException("no verb '" + name + "'");
         };
     }
@@ -224,11 +224,11 @@ public final class Cli {
         if (error instanceof CommandLine.UnmatchedArgumentException unmatched) {
             List<String> unknown = unmatched.getUnmatched();
             boolean isFlag = unknown.get(0).startsWith("-");
-            boolean isVerb = error.getCommandLine().getSubcommands().size() > 0;
-            if (isVerb && isFlag && SubcommandFinder.isCommonFlag(unknown.get(0))) {
+            boolean isCommand = error.getCommandLine().getSubcommands().size() > 0;
+            if (isCommand && isFlag && SubcommandFinder.isCommonFlag(unknown.get(0))) {
                 return "expected a command";
             }
-            return (isFlag ? "unknown flag " : isVerb ? "unknown command " : "unexpected argument ") + "'"
+            return (isFlag ? "unknown flag " : isCommand ? "unknown command " : "unexpected argument ") + "'"
                     + unknown.get(0) + "'";
         }
         return String.valueOf(error.getMessage());

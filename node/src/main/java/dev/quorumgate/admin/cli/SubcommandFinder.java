@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli;
 
-import dev.quorumgate.admin.cli.status.StatusVerb;
+import dev.quorumgate.admin.cli.status.StatusCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ public final class SubcommandFinder {
             Set.of("--", "--check", "--version", "-h", "--help", "--help-long", "--help-man");
 
     /** It has the flags that most commands share, and no others. */
-    private final CommandSpec common = new CommandLine(new StatusVerb()).getCommandSpec();
+    private final CommandSpec common = new CommandLine(new StatusCommand()).getCommandSpec();
 
     private final List<String> words = new ArrayList<>();
     private final List<String> rest;
@@ -39,7 +39,7 @@ public final class SubcommandFinder {
             return arguments;
         }
         SubcommandFinder found = new SubcommandFinder(arguments);
-        if (found.take(Cli.verbs())) {
+        if (found.take(Cli.commands())) {
             found.take(Cli.subcommandsOf(found.words.get(0)));
         }
         return Stream.concat(found.words.stream(), found.rest.stream()).toList();

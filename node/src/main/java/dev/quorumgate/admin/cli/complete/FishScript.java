@@ -26,9 +26,9 @@ public final class FishScript {
     }
 
     private void append(CommandLine command, List<String> path) {
-        Map<String, CommandLine> verbs = command.getSubcommands();
-        String here = condition(path, List.copyOf(verbs.keySet()));
-        verbs.forEach((name, verb) -> line(here, "-a " + name, description(verb)));
+        Map<String, CommandLine> commands = command.getSubcommands();
+        String here = condition(path, List.copyOf(commands.keySet()));
+        commands.forEach((name, verb) -> line(here, "-a " + name, description(verb)));
         for (OptionSpec option : command.getCommandSpec().options()) {
             if (!option.hidden()) {
                 line(here, flags(option), option.description().length == 0 ? "" : option.description()[0]);
@@ -41,7 +41,7 @@ public final class FishScript {
                 line(here, "-F", "");
             }
         }
-        verbs.forEach((name, verb) -> {
+        commands.forEach((name, verb) -> {
             List<String> deeper = new ArrayList<>(path);
             deeper.add(name);
             append(verb, deeper);
@@ -63,8 +63,8 @@ public final class FishScript {
      */
     private static String condition(List<String> path, List<String> next) {
         List<String> parts = new ArrayList<>();
-        for (String verb : path) {
-            parts.add("__fish_seen_subcommand_from " + verb);
+        for (String command : path) {
+            parts.add("__fish_seen_subcommand_from " + command);
         }
         if (!next.isEmpty()) {
             parts.add("not __fish_seen_subcommand_from " + String.join(" ", next));
@@ -97,8 +97,8 @@ public final class FishScript {
         return argument.type() == Path.class || argument.paramLabel().equals("FILE");
     }
 
-    private static String description(CommandLine verb) {
-        String[] description = verb.getCommandSpec().usageMessage().description();
+    private static String description(CommandLine command) {
+        String[] description = command.getCommandSpec().usageMessage().description();
         return description.length == 0 ? "" : description[0];
     }
 

@@ -1,6 +1,6 @@
 /**
  * The command {@code doctor} and its checks. Each check examines one kind of thing. Start at
- * {@link dev.quorumgate.admin.cli.doctor.DoctorVerb}.
+ * {@link dev.quorumgate.admin.cli.doctor.DoctorCommand}.
  */
 @NullMarked
 package dev.quorumgate.admin.cli.doctor;

@@ -25,7 +25,7 @@ final class RulesDraftFile implements AutoCloseable {
     RulesDraftFile(String text, Consumer<String> messages) throws IOException {
         this.file = Files.writeString(Files.createTempFile("quorumgate-rules-", ".yml"), text);
         this.messages = messages;
-        this.applied = RulesChangeVerb.normalize(text);
+        this.applied = RulesChangeCommand.normalize(text);
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "rules-draft"));
     }
 
@@ -61,7 +61,7 @@ final class RulesDraftFile implements AutoCloseable {
     }
 
     String text() throws IOException {
-        return RulesChangeVerb.normalize(BoundedFileReader.text(file));
+        return RulesChangeCommand.normalize(BoundedFileReader.text(file));
     }
 
     synchronized boolean hasChanges() throws IOException {

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.base;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorumgate.admin.cli.group.GroupRestoreVerb;
+import dev.quorumgate.admin.cli.group.GroupRestoreCommand;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -11,7 +11,7 @@ import picocli.CommandLine;
 class DurationConverterTest {
     @Test
     void anAgeMayHaveDaysAndWeeks() {
-        Duration since = new CommandLine(new GroupRestoreVerb())
+        Duration since = new CommandLine(new GroupRestoreCommand())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .parseArgs("--since", "1w1d")
                 .matchedOptionValue("--since", Duration.ZERO);

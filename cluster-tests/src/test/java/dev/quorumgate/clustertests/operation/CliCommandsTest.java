@@ -1,0 +1,310 @@
+package dev.quorumgate.clustertests.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: each command prints the same as a table, as JSON and as YAML, and its exit code is reliable.
+ *
+ * <p>Method: commands as processes. In each format, they run against three nodes that all cases share, or on the files of a
+ * stopped node; for exit codes, against three nodes of which more and more are stopped. Other tests cover {@code
+ * completion}, which has its own formats, and the exit code without a certificate.
+ */
+@ClusterTest
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CliCommandsTest {
+    private static final String INPUT = "m 1\n";
+    private static final String PATIENT = "--timeout=30s";
+
+    private TestCluster cluster;
+    private String clusterId = "";
+    private String backup = "";
+    private String storage = "";
+
+    /**
+     * A command that changes nothing, or always the same.
+     *
+     * @param line the command line; capitals are replaced in each run
+     * @param table expected text in its table
+     * @param path to a fact in the other formats: keys and positions
+     * @param fact the expected value, a pattern
+     */
+    private record Command(String line, String table, String path, String fact) {
+        @Override
+        public String toString() {
+            return line;
+        }
+    }
+
+    static Stream<Command> online() {
+        return Stream.of(
+                new Command("status", "(?s)NAME +ROLE .*n2 +(leader|follower) ", "members/1/name", "n2"),
+                new Command("health", "(?s)NAME +REACHED .*n3 +yes ", "healthy", "true"),
+                new Command("member list", "(?s)NAME .*PEER ID.*n3 ", "members/2/peer_id", "n3"),
+                new Command("member add n4=127.0.0.1:1:2 --dry-run", "start command +quorumgate serve", "member", "n4"),
+                new Command("member promote n3", "state +nothing to do", "state", "nothing to do"),
+                new Command("member remove n3 --dry-run --force CLUSTER_ID", "(?s)quorum before .*after", "member", "n3"),
+                new Command("member replace n3 n4=127.0.0.1:1:2 --dry-run", "start command .*node-id=n4", "member", "n4"),
+                new Command("leader show", "leader +n[123]", "leader", "n[123]"),
+                new Command("leader transfer", "leader before +n[123]", "leader", "n[123]"),
+                new Command("leader step-down", "leader before +n[123]", "leader", "n[123]"),
+                new Command("drain n3", "drained +yes", "drained", "true"),
+                new Command("undrain n3", "drained +no", "drained", "false"),
+                new Command("snapshot create", "(?s)NAME +INDEX .*n1 +\\d+ ", "snapshots/0/name", "n1"),
+                new Command("verify", "(?s)NAME +STATE HASH .*n1 +\\p{XDigit}{16} ", "equal", "true"),
+                new Command("alarm list", "^$", "alarms", "\\[\\]"),
+                new Command("alarm clear --dry-run", "dry run +yes", "dry_run", "true"),
+                new Command("group list --sort size", "(?s)GROUP +PUSHED .*job=\"etl\"", "groups/0/series", "\\d+"),
+                new Command("group get --job etl -g zone=eu", "m\\{.*\\} 1", "exposition", "(?s).*m\\{.*\\} 1\n.*"),
+                new Command("group delete --match {job=\"etl\"} --dry-run", "(?s)GROUP .*job=\"etl\"", "matching", "1"),
+                new Command(
+                        "group delete-series --job etl -g zone=eu --match m --dry-run",
+                        "(?s)METRIC +LABELS.*m +\\{",
+                        "metrics/0/matching",
+                        "1"),
+                new Command("job retire etl --dry-run", "(?s)GROUP.*job=\"etl\"", "matching", "1"),
+                new Command("push - --job etl -g zone=eu", "accepted +yes", "accepted", "true"),
+                new Command("import NODE --dry-run", "unchanged +1 group", "dry_run", "true"),
+                new Command("wipe --dry-run", "groups +1", "groups", "1"),
+                new Command("top", "(?s)GROUP .*JOB +GROUPS .*etl +1 ", "jobs/0/job", "etl"),
+                new Command("doctor", "warnings +\\d+\\npassed +[1-9]", "errors", "\\d+"),
+                new Command("backup save BACKUP --overwrite", "cluster id +CLUSTER_ID", "groups", "1"));
+    }
+
+    static Stream<Command> offline() {
+        return Stream.of(
+                new Command("version", "quorumgate, version ", "version", ".+"),
+                new Command("backup inspect BACKUP", "groups +1", "node", "n[123]"),
+                new Command("backup verify BACKUP", "groups +1", "sha256", "\\p{XDigit}{64}"),
+                new Command(
+                        "backup restore BACKUP --storage.path=STORAGE/none --dry-run",
+                        "storage path +STORAGE/none",
+                        "storage_path",
+                        "STORAGE/none"));
+    }
+
+    /** @param id of the cluster that the folder belongs to, whose majority is there */
+    private static List<Command> onAFolder(String id) {
+        return List.of(
+                new Command("recover plan STORAGE", "(?s)FOLDER +NODE .*STORAGE +n1 ", "folders/0/node", "n1"),
+                new Command("recover apply STORAGE --dry-run --force " + id, "new members +n1=", "groups", "1"));
+    }
+
+    @BeforeAll
+    void startAll(TestRun run) throws Exception {
+        cluster = run.cluster().start();
+        storage = run.folder("restored").toString();
+        backup = run.folder("backups").resolve("a.qgb").toString();
+        Cli cli = cluster.cli();
+        assertThat(cli.runWith(INPUT, "push", "-", "--job", "etl", "-g", "zone=eu")
+                        .exitCode())
+                .isZero();
+        clusterId = cli.require("status", "-o", "json").json().get("cluster_id").getAsString();
+        cli.require("backup", "save", backup);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource
+    void online(Command command) throws Exception {
+        assertSaysTheSameInEachFormat(cluster.cli(), command, PATIENT);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource
+    void offline(Command command) throws Exception {
+        assertSaysTheSameInEachFormat(cluster.cli(), command);
+    }
+
+    @Tag("long")
+    @Test
+    void flagsMayComeBeforeTheCommand() throws Exception {
+        assertThat(cluster.cli()
+                        .require(PATIENT, "-o", "json", "member", "list")
+                        .json()
+                        .keySet())
+                .contains("members");
+    }
+
+    @Tag("long")
+    @Test
+    void theHelpFitsOnAScreen() throws Exception {
+        assertThat(cluster.cli().require("help").out().lines()).hasSizeLessThan(35);
+        assertThat(cluster.cli().require("--help-long").out()).contains("--web.listen-address");
+    }
+
+    @Tag("long")
+    @Test
+    void onAFolder(TestRun run) throws Exception {
+        NodeAddress address = NodeAddress.onLoopback();
+        storage = run.folder("data").toString();
+        NodeProcess node = run.node(
+                "alone",
+                List.of(
+                        "--web.listen-address=" + address.http(),
+                        "--cluster.listen-address=" + address.raft(),
+                        "--admin.listen-address=" + address.admin(),
+                        "--storage.path=" + storage));
+        Gateway gateway = new Gateway(address.httpUri());
+        node.start();
+        Waiting.until("the node is ready", gateway::isReady);
+        assertThat(gateway.push("/job/etl", INPUT).status()).isEqualTo(200);
+        node.stop();
+
+        Cli cli = Cli.of(run, List.of());
+        String id = cli.require("recover", "plan", storage, "-o", "json")
+                .json()
+                .get("cluster_id")
+                .getAsString();
+        for (Command command : onAFolder(id)) {
+            assertSaysTheSameInEachFormat(cli, command);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void exitCodesReportTheResult(TestRun run) throws Exception {
+        TestCluster shrinking = run.cluster().flags(TestCluster.NO_ELECTION).start();
+        Cli cli = shrinking.cli();
+
+        expect(cli, 1, "invalid label name", "push - --job etl");
+        expect(cli, 2, "did you mean|Possible solutions|--outptu", "status --outptu json");
+        expect(cli, 2, "Did you mean: quorumgate status", "statu");
+        expect(cli, 2, "expected one of list", "member");
+        expect(cli, 2, "matchers, at character", "group list --match {job= " + PATIENT);
+        expect(cli, 3, "there is no group", "group get --job nobody");
+        expect(cli, 3, "there is no group", "group delete-series --job none --match m");
+        expect(cli, 3, "there is no member 'n9'", "member remove n9");
+        expect(cli, 3, "there is no member 'n9'", "member replace n9");
+        expect(cli, 3, "serve --cluster.node-id=n4", "member add n4=127.0.0.1:1:2 --wait 200ms");
+        expect(cli, 4, "127.0.0.1:1: ", "status --endpoints 127.0.0.1:1");
+        NodeAddress address = shrinking.leader().address();
+        expect(cli, 4, "it is the Raft port", "status --endpoints " + address.raft());
+        expect(cli, 4, "this is an HTTP port, not an admin port", "status --endpoints " + address.http());
+        expect(cli, 6, "requires the cluster id", "wipe");
+        expect(cli, 6, "tolerance 0: the next failure stops the cluster", "member remove n3");
+        Cli.Result forced = cli.run("member", "remove", "n3", "--force", "0000", "--dry-run");
+        assertThat(forced.exitCode()).as("%s", forced).isEqualTo(2);
+
+        ClusterNode killed = shrinking.followers().get(0);
+        killed.kill();
+        Waiting.untilAsserted("the loss shows", () -> expect(cli, 9, "degraded", "health --timeout 2s"));
+        expect(cli, 0, "silent", "status");
+        ClusterNode leader = TestCluster.leaderAmong(shrinking.except(killed));
+        ClusterNode left = shrinking.except(killed).stream()
+                .filter(node -> !node.equals(leader))
+                .findFirst()
+                .orElseThrow();
+        expect(cli, 6, "could no longer accept writes", "member remove " + left.name());
+
+        leader.process().pause();
+        Cli only = shrinking.cli().with("QUORUMGATE_ENDPOINTS", left.address().admin());
+        expect(only, 5, "no leader has a quorum|leader", "leader show");
+        expect(only, 5, "leader|majority", "leader transfer");
+        expect(only, 5, "leader|majority", "health --timeout 6s");
+        expect(only, 5, "this node has no known leader", "push - --job etl --timeout 3s", "m 1\n");
+        expect(only, 0, "no majority, nothing can be stored", "status");
+        leader.process().resume();
+        killed.start();
+
+        cli.require("health", "--wait", "60s");
+    }
+
+    private static void expect(Cli cli, int code, String words, String line) throws Exception {
+        expect(cli, code, words, line, "m{ 1\n");
+    }
+
+    private static void expect(Cli cli, int code, String words, String line, String input) throws Exception {
+        // A mistake on the command line needs no time, and where time is the point the line says how much.
+        boolean isTimed = code == 2 || line.contains("--timeout");
+        Cli.Result result = cli.runWith(input, (isTimed ? line : line + " " + PATIENT).split(" "));
+
+        assertThat(result.exitCode()).as("%s: %s", line, result).isEqualTo(code);
+        assertThat(result.out() + result.err()).as(line).containsPattern(words);
+    }
+
+    private void assertSaysTheSameInEachFormat(Cli cli, Command command, String... more) throws Exception {
+        Cli.Result table = run(cli, command, more);
+        Cli.Result json = run(cli, command, with(more, "-o", "json"));
+        Cli.Result yaml = run(cli, command, with(more, "--output=yaml"));
+
+        // What this machine lacks, its doctor calls an error.
+        Set<Integer> codes = command.line.equals("doctor") ? Set.of(0, 1) : Set.of(0);
+        assertThat(List.of(table, json, yaml))
+                .allSatisfy(each -> assertThat(each.exitCode()).as("%s", each).isIn(codes));
+        assertThat(table.out()).containsPattern(filled(command.table));
+        assertThat(factOf(json.json(), command.path)).matches(filled(command.fact));
+        assertThat(factOf(yaml.yaml(), command.path)).matches(filled(command.fact));
+        assertThat(shapeOf(yaml.yaml())).isEqualTo(shapeOf(json.json()));
+        assertThat(table.out() + json.out() + yaml.out()).as("colours").doesNotContain("\u001b");
+    }
+
+    private Cli.Result run(Cli cli, Command command, String... more) throws Exception {
+        return cli.runWith(INPUT, with(filled(command.line).split(" "), more));
+    }
+
+    private String filled(String text) {
+        return text.replace("CLUSTER_ID", clusterId)
+                .replace("BACKUP", backup)
+                .replace("STORAGE", storage)
+                .replace("NODE --", cluster.node("n1").gateway().url() + " --");
+    }
+
+    private static String[] with(String[] words, String... more) {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of(more));
+        return all.toArray(String[]::new);
+    }
+
+    private static String factOf(JsonElement tree, String path) {
+        JsonElement found = tree;
+        for (String step : path.split("/", -1)) {
+            found = found.isJsonArray()
+                    ? found.getAsJsonArray().get(Integer.parseInt(step))
+                    : found.getAsJsonObject().get(step);
+        }
+        return found.isJsonPrimitive() ? found.getAsString() : found.toString();
+    }
+
+    /** The keys of a tree with the types of their values; the values themselves change with each call. */
+    private static Set<String> shapeOf(JsonElement tree) {
+        Set<String> shape = new TreeSet<>();
+        collect("", tree, shape);
+        return shape;
+    }
+
+    private static void collect(String path, JsonElement tree, Set<String> shape) {
+        if (tree instanceof JsonObject object) {
+            object.entrySet().forEach(each -> collect(path + "/" + each.getKey(), each.getValue(), shape));
+        } else if (tree instanceof JsonArray list) {
+            shape.add(path + "[]");
+            list.forEach(each -> collect(path + "[]", each, shape));
+        } else {
+            shape.add(path);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.DurationConverter;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.IdleCallTimeout;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.proto.admin.BackupPart;
+import dev.quorumgate.proto.admin.SaveBackupRequest;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup save}: writes a backup of a running cluster to a file. */
+@Command(
+        name = "save",
+        description = {
+            "Back up all stored groups. The backup contains every push that was acknowledged before the "
+                    + "command started.",
+            "The cluster keeps accepting pushes. The file appears once it is complete and verified."
+        })
+public final class BackupSaveCommand extends OnlineCommand {
+    /** A node may wait this long for all acknowledged pushes, and for its disk to take a snapshot. */
+    private static final Duration FIRST_PART = Duration.ofSeconds(45);
+
+    private static final Path STANDARD_OUTPUT = Path.of("-");
+
+    @Parameters(paramLabel = "FILE", description = "The file to write, or - for stdout.")
+    private Path file = Path.of("");
+
+    @Option(
+            names = "--from",
+            paramLabel = "NAME",
+            defaultValue = "",
+            description = "Take the backup from this member. Default: the node that the command connects to.")
+    private String from = "";
+
+    @Option(
+            names = "--allow-stale",
+            description = "Allow a backup from a node that has no quorum. The backup may lack acknowledged pushes.")
+    private boolean isStaleAllowed;
+
+    @Option(names = "--overwrite", description = "Replace FILE if it exists.")
+    private boolean isOverwriting;
+
+    @Option(
+            names = "--total-timeout",
+            paramLabel = "TIME",
+            defaultValue = "1h",
+            converter = DurationConverter.class,
+            description =
+                    "Time limit for the whole backup. --timeout applies to each chunk after the first. Default: ${DEFAULT-VALUE}.")
+    private Duration total = Duration.ZERO;
+
+    @Override
+    protected Duration maxWait() {
+        return total;
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) throws IOException {
+        if (file.equals(STANDARD_OUTPUT)) {
+            receive(endpoints, new FileOutputStream(FileDescriptor.out));
+            say("to check the result: quorumgate backup verify");
+            return ExitCode.DONE;
+        }
+        if (Files.exists(file) && !isOverwriting) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "'" + file + "' already exists; choose another name, or replace it with --overwrite");
+        }
+        long begun = System.nanoTime();
+        BackupFile.Facts facts = BackupOutput.write(file, out -> receive(endpoints, out), BackupFile::inspect);
+        show(BackupReport.of(file, facts).fact("millis", "time", Cell.millis((System.nanoTime() - begun) / 1_000_000)));
+        return ExitCode.DONE;
+    }
+
+    private void receive(Endpoints endpoints, OutputStream out) throws IOException {
+        SaveBackupRequest request = SaveBackupRequest.newBuilder()
+                .setName(from)
+                .setAllowStale(isStaleAllowed)
+                .build();
+        Duration first = timeout().compareTo(FIRST_PART) < 0 ? FIRST_PART : timeout();
+        try (IdleCallTimeout guard = IdleCallTimeout.of(first, timeout(), "no data arrived")) {
+            guard.run(() -> {
+                Iterator<BackupPart> parts = endpoints.stub().saveBackup(request);
+                while (parts.hasNext()) {
+                    parts.next().getBytes().writeTo(out);
+                    guard.progress();
+                }
+            });
+        }
+    }
+}

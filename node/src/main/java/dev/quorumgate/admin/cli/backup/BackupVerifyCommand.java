@@ -1,0 +1,27 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.CliCommand;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup verify}: checks whether a node can start from a file. */
+@Command(
+        name = "verify",
+        description =
+                "Check that a backup can be restored, by loading it as a node does at startup. Needs no running node.")
+public final class BackupVerifyCommand extends CliCommand {
+    @Parameters(paramLabel = "FILE|DIR", description = BackupResolver.DESCRIPTION)
+    private Path path = Path.of("");
+
+    @Override
+    protected ExitCode run() throws IOException {
+        Path file = BackupResolver.newest(path, this::say);
+        show(BackupReport.of(file, BackupFile.verify(file)).fact("intact", Cell.of(true, "yes")));
+        return ExitCode.DONE;
+    }
+}

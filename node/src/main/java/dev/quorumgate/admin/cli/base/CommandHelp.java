@@ -1,0 +1,62 @@
+package dev.quorumgate.admin.cli.base;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The help of a command. It describes the command's own flags, and only names those that most commands share. */
+public final class CommandHelp extends Help {
+    /** The flags of {@link CliCommand}, {@link ClusterCommand} and {@link TlsFlags} have at least this order. */
+    private static final int SHARED_ORDER = 90;
+
+    private static final int NAMES_IN_A_LINE = 7;
+
+    public CommandHelp(CommandSpec command, ColorScheme colours) {
+        super(command, colours);
+    }
+
+    @Override
+    protected Ansi.Text createDetailedSynopsisOptionsText(
+            Collection<ArgSpec> done, Comparator<OptionSpec> order, boolean clustersSwitches) {
+        done.addAll(options(true));
+        return super.createDetailedSynopsisOptionsText(done, order, clustersSwitches);
+    }
+
+    @Override
+    public String optionListHeading(Object... parameters) {
+        return options(false).isEmpty() ? "" : super.optionListHeading(parameters);
+    }
+
+    @Override
+    public String optionList() {
+        StringBuilder text = new StringBuilder(optionListExcludingGroups(options(false)));
+        List<OptionSpec> shared = options(true);
+        if (!shared.isEmpty()) {
+            text.append("\nShared flags, which 'quorumgate help flags' describes:");
+            for (int i = 0; i < shared.size(); i++) {
+                text.append(i % NAMES_IN_A_LINE == 0 ? "\n  " : "  ")
+                        .append(String.join("/", shared.get(i).names()));
+            }
+            text.append('\n');
+        }
+        return text.toString();
+    }
+
+    /** Describes the shared flags. */
+    public String sharedOptionList() {
+        return optionListExcludingGroups(options(true));
+    }
+
+    private List<OptionSpec> options(boolean areShared) {
+        return commandSpec().options().stream()
+                .filter(option -> !option.hidden() && areShared == (option.order() >= SHARED_ORDER))
+                .sorted(Comparator.comparingInt(OptionSpec::order))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+}

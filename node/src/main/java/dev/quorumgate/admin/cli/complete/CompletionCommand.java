@@ -1,0 +1,59 @@
+package dev.quorumgate.admin.cli.complete;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.CliCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code completion}: prints a completion script for a shell. */
+@Command(
+        name = "completion",
+        description = {
+            "Print a script for tab completion.",
+            "  bash: source <(quorumgate completion bash)",
+            "  zsh:  source <(quorumgate completion zsh)",
+            "  fish: quorumgate completion fish | source"
+        })
+public final class CompletionCommand extends CliCommand {
+    /** The supported shells. */
+    enum Shell {
+        BASH,
+        ZSH,
+        FISH
+    }
+
+    /** The names of the shells on the command line. */
+    static final class Shells extends ArrayList<String> {
+        private static final long serialVersionUID = 1;
+
+        Shells() {
+            super(List.of("bash", "zsh", "fish"));
+        }
+    }
+
+    @Parameters(paramLabel = "SHELL", completionCandidates = Shells.class, description = "bash, zsh or fish.")
+    private Shell shell = Shell.BASH;
+
+    private final Supplier<CommandLine> commands;
+
+    /** @param commands builds all commands of the program */
+    public CompletionCommand(Supplier<CommandLine> commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    protected ExitCode run() {
+        CommandLine program = commands.get().addSubcommand("serve", ServeFlags.command());
+        out().print(
+                        switch (shell) {
+                            case BASH, ZSH -> BashScript.of(program);
+                            case FISH -> FishScript.of(program);
+                        });
+        out().flush();
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,161 @@
+package dev.quorumgate.admin.cli.doctor;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
+import dev.quorumgate.proto.admin.DiagnoseReply;
+import dev.quorumgate.proto.admin.DiagnoseRequest;
+import dev.quorumgate.proto.admin.Role;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.proto.admin.StatusRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code doctor}: looks for problems around the cluster. */
+@Command(
+        name = "doctor",
+        description = {
+            "Diagnose problems in the cluster's environment, from clocks to the scrape configuration.",
+            "Checks clocks, addresses, ports, disks, file limits, certificates, users, and the configuration of the "
+                    + "Prometheus that"
+                    + " scrapes the cluster. Changes nothing."
+        })
+public final class DoctorCommand extends OnlineCommand {
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
+
+    @Option(names = "--node", paramLabel = "NAME", description = "Check only this member.")
+    private @Nullable String node;
+
+    @Option(
+            names = "--http",
+            paramLabel = "URL",
+            split = ",",
+            description =
+                    "Check that these nodes or load balancers are ready, have unexpired certificates, and route only to this cluster: http://HOST:9091.")
+    private List<String> urls = List.of();
+
+    @Option(
+            names = "--http-ca-file",
+            paramLabel = "FILE",
+            description = "CA certificates (PEM) for --http. Default: the system trust store.")
+    private @Nullable Path httpCaCerts;
+
+    @Option(
+            names = "--scrape-config",
+            paramLabel = "FILE",
+            description = "Configuration file of the Prometheus that scrapes the cluster.")
+    private @Nullable Path scrapeConfig;
+
+    @Option(
+            names = "--scrape-job",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Scrape jobs to check. Default: the jobs that seem to scrape the cluster.")
+    private List<String> scrapeJobs = List.of();
+
+    @Option(names = "--all", description = "Also show the checks that have passed. JSON and YAML always include them.")
+    private boolean showsAll;
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) throws Exception {
+        Findings findings = new Findings();
+        EndpointCheck reachable = new EndpointCheck(endpoints.addresses(), endpoints.upTo(CONNECT_MAX));
+        endpoints.prefer(reachable.open());
+        Optional<StatusReply> status = Optional.empty();
+        Optional<RuntimeException> unanswered = Optional.empty();
+        try {
+            status = Optional.of(endpoints.stub().status(StatusRequest.getDefaultInstance()));
+        } catch (CliException | StatusRuntimeException e) {
+            unanswered = Optional.of(e); // show the results so far first
+        }
+        UnreachableMemberFindings silent = new UnreachableMemberFindings(status.orElse(StatusReply.getDefaultInstance()));
+        reachable.report(silent, findings);
+        List<DiagnoseReply> replies = List.of();
+        try {
+            replies = status.map(found -> check(endpoints, found, silent, findings))
+                    .orElse(List.of());
+        } catch (CliException e) {
+            unanswered = Optional.of(e);
+        }
+        List<X509Certificate> caCerts =
+                httpCaCerts == null ? List.of() : certificates("--http-ca-file", httpCaCerts);
+        HttpCheck http =
+                new HttpCheck(caCerts, status.map(StatusReply::getClusterId).orElse(""), silent, findings);
+        for (String url : urls) {
+            http.run(url, endpoints.left().dividedBy(urls.size()));
+        }
+        silent.report(findings);
+        if (scrapeConfig != null) {
+            String text = read("--scrape-config", scrapeConfig);
+            ScrapeConfigCheck.run(text, cluster(status), ScrapeAuthCheck.ask(endpoints, replies, findings), findings);
+        }
+        show(showsAll || format() != OutputFormat.TABLE ? findings.report() : findings.problems());
+        if (unanswered.isPresent()) {
+            throw unanswered.get();
+        }
+        return findings.hasError() ? ExitCode.FAILED : ExitCode.DONE;
+    }
+
+    private List<DiagnoseReply> check(
+            Endpoints endpoints, StatusReply status, UnreachableMemberFindings silent, Findings findings) {
+        ClusterCheck.run(status, silent, findings);
+        boolean hasCluster = ClusterCheck.hasCluster(status);
+        List<String> names = status.getMembersList().stream()
+                .map(StatusReply.Row::getReport)
+                .filter(report -> !hasCluster || (report.getRole() != Role.SILENT && report.getRole() != Role.WAITING))
+                .map(report -> report.getMember().getName())
+                .filter(name -> node == null || node.equals(name))
+                .toList();
+        if (names.isEmpty() && node != null) {
+            throw new CliException(ExitCode.NOT_FOUND, "no member '" + node + "' responds");
+        }
+        // At the same time, so that one silent node does not delay the checks of the others.
+        Map<String, CompletableFuture<DiagnoseReply>> asked = new LinkedHashMap<>();
+        for (String name : names) {
+            DiagnoseRequest request =
+                    DiagnoseRequest.newBuilder().setName(hasCluster ? name : "").build();
+            AdminServiceBlockingStub stub = endpoints.stub();
+            asked.put(name, CompletableFuture.supplyAsync(() -> stub.diagnose(request)));
+        }
+        List<DiagnoseReply> replies = new ArrayList<>();
+        asked.forEach((name, reply) -> {
+            try {
+                NodeCheck.run(reply.join(), Instant.now(), silent, findings);
+                replies.add(reply.join());
+            } catch (CompletionException e) {
+                findings.unasked(name, String.valueOf(Status.fromThrowable(e).getDescription()));
+            }
+        });
+        BackupCheck.run(replies, findings);
+        AccessCheck.run(replies, findings);
+        return replies;
+    }
+
+    private ScrapeConfigCheck.Cluster cluster(Optional<StatusReply> status) {
+        Set<String> hosts = status.map(StatusReply::getMembersList).orElse(List.of()).stream()
+                .map(row -> row.getReport().getMember().getRaftAddress())
+                .map(address -> address.substring(0, Math.max(0, address.lastIndexOf(':'))))
+                .collect(Collectors.toSet());
+        int size = status.map(StatusReply::getMembersCount).orElse(1);
+        return new ScrapeConfigCheck.Cluster(hosts, size, scrapeJobs);
+    }
+}

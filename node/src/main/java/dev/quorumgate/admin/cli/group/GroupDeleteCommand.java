@@ -1,0 +1,98 @@
+package dev.quorumgate.admin.cli.group;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.CliMessages;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.DeleteGroupsReply;
+import dev.quorumgate.proto.admin.DeleteGroupsRequest;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code group delete}. */
+@Command(
+        name = "delete",
+        description = {
+            "Delete the matching groups. If more than one group matches, --yes or --expect is required;"
+                    + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes a deletion,"
+                    + " unless it happened while pushes were rejected for lack of disk space or memory."
+        })
+public final class GroupDeleteCommand extends OnlineCommand {
+    @Option(
+            names = "--match",
+            paramLabel = "SELECTOR",
+            required = true,
+            description = "Label matchers, such as '{job=\"etl\",zone=~\"eu-.*\"}'.")
+    private String selector = "";
+
+    @Option(names = "--dry-run", description = "Show what would be deleted.")
+    private boolean isDryRun;
+
+    @Option(names = "--expect", paramLabel = "N", description = "Delete the groups only if exactly N match.")
+    private Optional<Long> expected = Optional.empty();
+
+    @Option(names = "--yes", description = "Delete all matching groups.")
+    private boolean isSure;
+
+    @Override
+    protected Duration maxWait() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        DeleteGroupsRequest.Builder request = DeleteGroupsRequest.newBuilder().setSelector(selector);
+        if (!isDryRun && (isSure || expected.isPresent())) {
+            expected.ifPresent(request::setExpectedCount);
+            return deleted(endpoints, request);
+        }
+        DeleteGroupsReply matching =
+                endpoints.stub().deleteGroups(request.setDryRun(true).build());
+        if (matching.getGroups() == 0 && !isDryRun) {
+            throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);
+        }
+        if (matching.getGroups() == 1 && !isDryRun) {
+            return deleted(endpoints, request.setDryRun(false).setExpectedCount(1));
+        }
+        Report report = new Report().fact("matching", Cell.of(matching.getGroups()));
+        Report.Section groups = GroupListCommand.section(report, "groups");
+        matching.getMatchingList().forEach(group -> GroupListCommand.add(groups, group));
+        show(report);
+        if (matching.getMatchingCount() < matching.getGroups()) {
+            say("showing " + matching.getMatchingCount() + " of " + matching.getGroups()
+                    + " groups; 'group list --limit=0' with the same --match shows all");
+        }
+        if (matching.getDisplaced() > 0) {
+            say("warning: this would displace an earlier version of " + matching.getDisplaced()
+                    + " of these groups from the trash; to keep its totals, restore it first");
+        }
+        if (isDryRun) {
+            return ExitCode.DONE;
+        }
+        say("nothing was deleted: " + matching.getGroups() + " groups match; --expect=" + matching.getGroups()
+                + " deletes them, unless the count changes");
+        return ExitCode.REFUSED;
+    }
+
+    private ExitCode deleted(Endpoints endpoints, DeleteGroupsRequest.Builder request) {
+        DeleteGroupsReply reply = endpoints.stub().deleteGroups(request.build());
+        show(new Report().fact("deleted", Cell.of(reply.getGroups())));
+        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        if (reply.getDisplaced() > 0) {
+            say("warning: this has displaced an earlier version of " + reply.getDisplaced()
+                    + " of these groups from the trash; only a backup has that version now");
+        }
+        if (reply.getDeletion() != 0) {
+            say("to undo this within 24 hours: quorumgate group restore --deletion " + reply.getDeletion());
+        }
+        if (reply.getGroups() == 0) {
+            throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);
+        }
+        return ExitCode.DONE;
+    }
+}

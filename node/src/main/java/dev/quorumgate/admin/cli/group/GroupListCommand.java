@@ -1,0 +1,95 @@
+package dev.quorumgate.admin.cli.group;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.CliMessages;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
+import dev.quorumgate.proto.admin.GroupSummary;
+import dev.quorumgate.proto.admin.ListGroupsRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code group list}. */
+@Command(name = "list", description = "List groups.")
+public final class GroupListCommand extends OnlineCommand {
+    @Option(
+            names = "--match",
+            paramLabel = "SELECTOR",
+            defaultValue = "",
+            description = "Only groups that match, such as '{job=~\"etl-.*\"}'.")
+    private String selector = "";
+
+    @Option(
+            names = "--sort",
+            paramLabel = "ORDER",
+            defaultValue = "",
+            description = "Sort order: key, age, size or last_failure. Default: key.")
+    private String sort = "";
+
+    @Mixin
+    private LimitOption limit = new LimitOption();
+
+    @Override
+    protected Duration maxWait() {
+        return limit.rows(format()) > LimitOption.OF_TABLES ? timeout().plus(STEPS) : timeout();
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        int rows = limit.rows(format());
+        // Only a list that turns out to be long gets more time, so that a cluster that does not answer is reported as
+        // soon as usual.
+        int first = Math.min(rows, LimitOption.OF_TABLES);
+        List<GroupSummary> groups = oneMoreThan(first, endpoints.stub(timeout()));
+        if (groups.size() > first && rows > first) {
+            groups = oneMoreThan(rows, endpoints.stub());
+        }
+        Report report = new Report();
+        Report.Section section = section(report, "groups");
+        groups.stream().limit(rows).forEach(group -> add(section, group));
+        show(report);
+        if (groups.size() > rows) {
+            say("showing only the first " + rows + " groups; --limit=0 shows all");
+        }
+        return ExitCode.DONE;
+    }
+
+    /** The additional group shows that the list is incomplete. */
+    private List<GroupSummary> oneMoreThan(int rows, AdminServiceBlockingStub stub) {
+        List<GroupSummary> groups = new ArrayList<>();
+        stub.listGroups(ListGroupsRequest.newBuilder()
+                        .setSelector(selector)
+                        .setSort(sort)
+                        .setLimit(rows == Integer.MAX_VALUE ? rows : rows + 1)
+                        .build())
+                .forEachRemaining(groups::add);
+        return groups;
+    }
+
+    static Report.Section section(Report report, String key) {
+        return report.section(key)
+                .column("labels", "GROUP")
+                .column("push_time", "PUSHED")
+                .column("failure_time", "FAILED")
+                .number("families")
+                .number("series")
+                .number("bytes");
+    }
+
+    static void add(Report.Section groups, GroupSummary group) {
+        groups.row(
+                CliMessages.group(group.getLabelsList()),
+                CliMessages.time(group.getPushNanos()),
+                CliMessages.time(group.getFailureNanos()),
+                group.getExpired() ? Cell.of(0L, "expired") : Cell.of(group.getFamilies()),
+                Cell.of(group.getSeries()),
+                Cell.bytes(group.getBytes()));
+    }
+}

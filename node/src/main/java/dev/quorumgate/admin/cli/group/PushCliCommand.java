@@ -1,0 +1,111 @@
+package dev.quorumgate.admin.cli.group;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.PushReply;
+import dev.quorumgate.proto.admin.PushRequest;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code push}. */
+@Command(name = "push", description = "Push metrics from a file.")
+public final class PushCliCommand extends OnlineCommand {
+    private static final String STANDARD_INPUT = "-";
+
+    @Parameters(
+            paramLabel = "FILE",
+            description = "File with metrics in text, OpenMetrics or protobuf format, or - for stdin.")
+    private String file = STANDARD_INPUT;
+
+    @Mixin
+    private GroupingKeyOptions group = new GroupingKeyOptions();
+
+    @Option(
+            names = "--replace",
+            description =
+                    "Replace the whole group, like PUT. Otherwise only metrics with the same names are replaced, like POST.")
+    private boolean isReplacing;
+
+    @Option(
+            names = "--content-type",
+            paramLabel = "TYPE",
+            defaultValue = "",
+            description = "Content type of the file. Default: text.")
+    private String contentType = "";
+
+    @Option(
+            names = "--idempotency-key",
+            paramLabel = "KEY",
+            description =
+                    "An aggregated group adds a push with this key only once, so the command is safe to retry. Default:"
+                            + " a random key.")
+    private String idempotencyKey = UUID.randomUUID().toString();
+
+    @Option(names = "--dry-run", description = "Check the push, but store nothing.")
+    private boolean isDryRun;
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) throws IOException {
+        if (group.labels().isEmpty()) {
+            throw usage("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
+        }
+        PushReply reply = send(
+                endpoints,
+                PushRequest.newBuilder()
+                        .addAllLabels(group.labels())
+                        .setContentType(contentType)
+                        .setBody(body())
+                        .setReplaceGroup(isReplacing)
+                        .setDryRun(isDryRun)
+                        .setIdempotencyKey(idempotencyKey)
+                        .build());
+        boolean isTaken = reply.getStatus() < 400;
+        show(new Report()
+                .fact("accepted", Cell.yesOrNo(isTaken))
+                .fact("dry_run", Cell.yesOrNo(isDryRun))
+                .fact("status", Cell.of(reply.getStatus()))
+                .fact("text", Cell.of(reply.getText()))
+                .fact("families", Cell.of(reply.getFamilies()))
+                .fact("series", Cell.of(reply.getSeries())));
+        if (!reply.getHint().isEmpty()) {
+            say("hint: " + reply.getHint());
+        }
+        return isTaken ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    private PushReply send(Endpoints endpoints, PushRequest request) {
+        try {
+            return endpoints.stub().push(request);
+        } catch (StatusRuntimeException e) {
+            if (!isDryRun && isOutcomeUnknown(e)) {
+                say("to retry this push without counting it twice, add --idempotency-key=" + idempotencyKey);
+            }
+            throw e;
+        }
+    }
+
+    private ByteString body() throws IOException {
+        if (file.equals(STANDARD_INPUT)) {
+            return ByteString.readFrom(System.in);
+        }
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            return ByteString.readFrom(in);
+        } catch (NoSuchFileException e) {
+            throw CliException.noSuchFile(file);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package dev.quorumgate.admin.cli.group;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.CliMessages;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.WipeReply;
+import dev.quorumgate.proto.admin.WipeRequest;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code wipe}. */
+@Command(name = "wipe", description = "Delete all groups. Requires the cluster id, which 'status' shows.")
+public final class WipeCommand extends OnlineCommand {
+    @Option(names = "--cluster-id", paramLabel = "ID", defaultValue = "", description = "The cluster id.")
+    private String clusterId = "";
+
+    @Option(names = "--dry-run", description = "Show what would be deleted.")
+    private boolean isDryRun;
+
+    @Override
+    protected Duration maxWait() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        WipeReply reply = endpoints
+                .stub()
+                .wipe(WipeRequest.newBuilder()
+                        .setClusterId(clusterId)
+                        .setDryRun(isDryRun)
+                        .build());
+        show(new Report()
+                .fact("dry_run", Cell.yesOrNo(isDryRun))
+                .fact("groups", Cell.of(reply.getGroups()))
+                .fact("series", Cell.of(reply.getSeries())));
+        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,247 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.DurationConverter;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.CliMessages;
+import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
+import dev.quorumgate.proto.admin.GetRulesRequest;
+import dev.quorumgate.proto.admin.PushReply;
+import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.proto.admin.StatusRequest;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.SelectorParser;
+import dev.quorumgate.storage.backup.BackupReader;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code import}: copies the groups of a Pushgateway or of a backup. */
+@Command(
+        name = "import",
+        description = {
+            "Import groups from a running Pushgateway, its persistence file, or a backup.",
+            "Each group is copied exactly, with the time of its last push. The later event wins:"
+                    + " a group does not change if it was pushed or deleted in this cluster after that time."
+                    + " The command is safe to retry.",
+            "An import from a backup also restores deleted groups, with their totals and runs. Rules are not imported."
+        })
+public final class ImportCommand extends OnlineCommand {
+    private static final Duration BETWEEN_WORDS = Duration.ofSeconds(5);
+
+    @Parameters(
+            paramLabel = "URL|FILE|DIR",
+            description = "A Pushgateway URL including its path prefix (http://HOST:9091/prefix),"
+                    + " a Pushgateway's --persistence.file, a backup file, or a backup directory. From a directory,"
+                    + " the command uses this cluster's newest backup that has a matching group.")
+    private String origin = "";
+
+    @Option(
+            names = "--match",
+            paramLabel = "MATCHERS",
+            description = "Only groups that match, such as job=~\"etl-.*\",zone!=\"eu\". Can be repeated.")
+    private List<String> match = List.of();
+
+    @Option(names = "--job", paramLabel = "NAME", description = "Only this job. Can be repeated.")
+    private List<String> jobs = List.of();
+
+    @Option(names = "--dry-run", description = "Check each group, but store nothing.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--undo-deletions",
+            description = "Also copy groups that were deleted in this cluster after their last push, or have expired."
+                    + " Not needed for a backup.")
+    private boolean undoesDeletions;
+
+    @Option(
+            names = "--add-to-totals",
+            description =
+                    "Add the values to aggregated groups that already have totals. Each group gets them only once."
+                            + " Not needed for a backup.")
+    private boolean addsToTotals;
+
+    @Option(names = "--user", paramLabel = "NAME", description = "User name for the Pushgateway.")
+    private @Nullable String user;
+
+    @Option(names = "--password-file", paramLabel = "FILE", description = "File with the password.")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--source-ca-file",
+            paramLabel = "FILE",
+            description = "CA certificates (PEM) for the Pushgateway. Default: the system trust store.")
+    private @Nullable Path caFile;
+
+    @Option(
+            names = "--total-timeout",
+            paramLabel = "TIME",
+            defaultValue = "1h",
+            converter = DurationConverter.class,
+            description =
+                    "Time limit for the whole import. --timeout applies to each request. Default: ${DEFAULT-VALUE}.")
+    private Duration totalTimeout = Duration.ZERO;
+
+    private long spokenNanos = System.nanoTime();
+
+    @Override
+    protected Duration maxWait() {
+        return totalTimeout;
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) throws Exception {
+        Predicate<GroupingKey> selector = selector();
+        Optional<SourceAddress> address = address();
+        AdminServiceBlockingStub cluster = endpoints.stubWithoutDeadline();
+        Function<PushRequest, PushReply> push =
+                request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
+                        .push(request.toBuilder().setDryRun(isDryRun).build());
+        if (address.isEmpty() && isBackup(Path.of(origin))) {
+            return importBackup(endpoints, selector, push);
+        }
+        if (address.isEmpty() && Files.isRegularFile(Path.of(origin)) && Files.size(Path.of(origin)) == 0) {
+            say("warning: '" + origin + "' is empty; if you expected a backup, it was not copied correctly");
+        }
+        ImportSource source =
+                address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
+        if (addsToTotals) {
+            requireFormat(status(endpoints), LogFormat.BOUNDED_WORK, "--add-to-totals");
+        }
+        ImportWarnings losses = new ImportWarnings();
+        try (GroupUploader transfer = new GroupUploader(
+                push,
+                PushRequest.newBuilder()
+                        .setUndoDeletion(undoesDeletions)
+                        .setAddToTotals(addsToTotals)
+                        .build())) {
+            try {
+                source.read(selector, losses, group -> {
+                    transfer.push(group);
+                    sayProgress(transfer.pushed().size());
+                });
+                transfer.finish();
+            } catch (CliException | StatusRuntimeException e) {
+                if (!transfer.pushed().isEmpty()) {
+                    say("stopped after " + CliMessages.groups(transfer.pushed().size()) + "; it is safe to retry");
+                }
+                throw e;
+            }
+            ImportReport report = new ImportReport(transfer.pushed(), isDryRun, format() == OutputFormat.TABLE);
+            show(report.of(source, losses));
+            report.warnings().forEach(this::say);
+            if (report.unlisted() > 0) {
+                say(report.unlisted() + " more groups are not listed; -o json lists all");
+            }
+            return report.count(GroupUploader.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
+        }
+    }
+
+    private static boolean isBackup(Path path) throws IOException {
+        return Files.isDirectory(path) || (Files.isRegularFile(path) && BackupReader.isBackup(path));
+    }
+
+    private ExitCode importBackup(
+            Endpoints endpoints, Predicate<GroupingKey> selector, Function<PushRequest, PushReply> push)
+            throws IOException {
+        StatusReply status = status(endpoints);
+        requireFormat(status, LogFormat.FITTING_KEYS, "the import of a backup");
+        String rules = endpoints
+                .stub(timeout())
+                .getRules(GetRulesRequest.getDefaultInstance())
+                .getText();
+        BackupImport backup = BackupImport.open(Path.of(origin), status.getClusterId(), selector, this::say);
+        BackupImportReport report = new BackupImportReport(isDryRun, format() == OutputFormat.TABLE);
+        try {
+            backup.run(push, group -> {
+                report.add(group);
+                sayProgress(report.groups());
+            });
+        } catch (IOException | StatusRuntimeException e) {
+            say("stopped after " + CliMessages.groups(report.groups()) + "; it is safe to retry with '" + backup.file()
+                    + "'");
+            throw e;
+        }
+        show(report.of(backup, rules));
+        report.messages().forEach(this::say);
+        return report.hasRefusals() ? ExitCode.FAILED : ExitCode.DONE;
+    }
+
+    private StatusReply status(Endpoints endpoints) {
+        return endpoints.stub(timeout()).status(StatusRequest.getDefaultInstance());
+    }
+
+    /** An older node would overlook a field of the request, and replace the totals. */
+    private void requireFormat(StatusReply status, int format, String feature) {
+        for (StatusReply.Row member : status.getMembersList()) {
+            if (member.getSilentBecause().isEmpty() && member.getReport().getLogFormatMax() < format) {
+                throw usage(feature + " needs a newer version on "
+                        + member.getReport().getMember().getName() + "; upgrade it first");
+            }
+        }
+    }
+
+    private Predicate<GroupingKey> selector() {
+        try {
+            GroupSelector selector = SelectorParser.selector(match);
+            return key -> (jobs.isEmpty() || jobs.contains(key.job())) && selector.matches(key);
+        } catch (InvalidParameterException e) {
+            throw usage("--match: " + e.getMessage());
+        }
+    }
+
+    /** Returns nothing if the source is a file. */
+    private Optional<SourceAddress> address() throws IOException, GeneralSecurityException {
+        if (!origin.contains("://") && !Files.notExists(Path.of(origin))) {
+            if (user != null || passwordFile != null || caFile != null) {
+                throw usage(
+                        "--user, --password-file and --source-ca-file are for a URL, and '" + origin + "' is a file");
+            }
+            return Optional.empty();
+        }
+        SourceAddress address;
+        try {
+            address = SourceAddress.of(origin);
+        } catch (IllegalArgumentException e) {
+            throw usage("'" + origin + "': " + (origin.contains("://") ? "" : "there is no such file; otherwise ")
+                    + e.getMessage());
+        }
+        if ((user == null) != (passwordFile == null)) {
+            throw usage("--user and --password-file must be used together");
+        }
+        if (user != null && passwordFile != null) {
+            if (origin.startsWith("http:")) {
+                say("the password is sent unencrypted to " + address + "; use https if possible");
+            }
+            address = address.as(user, read("--password-file", passwordFile).replaceFirst("\\R$", ""));
+        }
+        return Optional.of(
+                caFile == null ? address : address.trusting(caCerts("--source-ca-file", caFile)));
+    }
+
+    private void sayProgress(long groups) {
+        if (System.nanoTime() - spokenNanos > BETWEEN_WORDS.toNanos()) {
+            spokenNanos = System.nanoTime();
+            say(CliMessages.groups(groups) + " so far");
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.DurationConverter;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.SetDrainedReply;
+import dev.quorumgate.proto.admin.SetDrainedReply.Stop;
+import dev.quorumgate.proto.admin.SetDrainedRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code drain}. */
+@Command(
+        name = "drain",
+        description = {
+            "Move clients and leadership away from a node before it is stopped. Lasts until its next start.",
+            "With --wait, also wait for permission to stop the node."
+                    + " Permission is granted when the other members have a quorum,"
+                    + " not counting nodes that already have permission to stop."
+                    + " It is also granted if the node has seen no quorum for 30 s, even with its own vote."
+                    + " The node keeps serving and voting while it waits.",
+            "Exit code 6: do not stop the node."
+        })
+public final class DrainCommand extends OnlineCommand {
+    private static final long PAUSE_MILLIS = 1000;
+
+    /** An election, or the restart of another member, takes less time. */
+    private static final Duration BRIEF = Duration.ofSeconds(30);
+
+    private static final Set<Status.Code> AGAIN =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.ABORTED);
+
+    @Parameters(paramLabel = "NAME", description = "The node.")
+    private String name = "";
+
+    @Option(
+            names = "--force",
+            paramLabel = "ID",
+            defaultValue = "",
+            description =
+                    "Drain the node even if no other member is ready. With --wait, do not wait if all others are drained."
+                            + " The value is the cluster id.")
+    private String force = "";
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Maximum time to wait until the node may be stopped.")
+    private Optional<Duration> wait = Optional.empty();
+
+    @Option(
+            names = "--allow-full-stop",
+            description = "With --wait, also permit the stop if every other voter responds and either has or is"
+                    + " waiting for permission to stop. This stops the whole cluster.")
+    private boolean allowsFullStop;
+
+    private String printed = "";
+
+    @Override
+    protected Duration maxWait() {
+        return timeout().plus(wait.orElse(Duration.ZERO));
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) throws InterruptedException {
+        show(report(
+                name,
+                true,
+                wait.isPresent()
+                        ? untilItMayBeStopped(endpoints)
+                        : endpoints.stub(timeout()).setDrained(request().build())));
+        return ExitCode.DONE;
+    }
+
+    private SetDrainedReply untilItMayBeStopped(Endpoints endpoints) throws InterruptedException {
+        long end = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
+        long lastNeeded = System.nanoTime();
+        long lastResponse = lastNeeded;
+        Optional<RuntimeException> unanswered = Optional.empty();
+        boolean wasDrained = true;
+        do {
+            boolean isNeeded = System.nanoTime() - lastNeeded < BRIEF.toNanos();
+            try {
+                SetDrainedReply reply = endpoints
+                        .stub(timeout())
+                        .setDrained(request()
+                                .setBeforeStop(true)
+                                .setWaitMillis(Math.max(
+                                        0, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()) - PAUSE_MILLIS))
+                                .setAcceptNoMajority(!isNeeded)
+                                .setAllowFullStop(allowsFullStop)
+                                .build());
+                lastResponse = System.nanoTime();
+                unanswered = Optional.empty();
+                wasDrained &= reply.getWasDrained(); // later calls find the node drained by the first one
+                if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
+                    throw new CliException(
+                            ExitCode.FAILED,
+                            name
+                                    + " is drained, but its version does not report whether it may be stopped; see: quorumgate status");
+                }
+                if (reply.getStop() == Stop.COSTS_MAJORITY) {
+                    lastNeeded = System.nanoTime();
+                } else if (reply.getStop() != Stop.COSTS_NOTHING || !isNeeded) {
+                    say(name + " may be stopped now");
+                    return reply.toBuilder().setWasDrained(wasDrained).build();
+                }
+                print(reply);
+            } catch (CliException | StatusRuntimeException e) {
+                if (System.nanoTime() - lastResponse >= BRIEF.toNanos() || isFinal(e)) {
+                    throw e;
+                }
+                lastNeeded = System.nanoTime(); // a failed call does not show that the majority is lost
+                unanswered = Optional.of(e);
+                endpoints.startOver();
+            }
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } while (System.nanoTime() - end < 0);
+        if (unanswered.isPresent()) {
+            throw unanswered.get();
+        }
+        throw new CliException(
+                ExitCode.REFUSED,
+                "do not stop " + name
+                        + ": the other members have no quorum without it\nTo return it to service: quorumgate undrain "
+                        + name);
+    }
+
+    private SetDrainedRequest.Builder request() {
+        return SetDrainedRequest.newBuilder().setName(name).setDrained(true).setForceClusterId(force);
+    }
+
+    private void print(SetDrainedReply reply) {
+        String away = String.join(", ", reply.getAwayList());
+        String text = "waiting: without " + name + " the other members have no quorum"
+                + (away.isEmpty() ? "" : "; not ready: " + away)
+                + reply.getStoppingList().stream()
+                        .map(other -> "\n" + other
+                                + " may stop at any moment. Restart it, or revoke its permission to stop: quorumgate undrain "
+                                + other)
+                        .collect(Collectors.joining());
+        if (!text.equals(printed)) {
+            say(text);
+            printed = text;
+        }
+    }
+
+    private static boolean isFinal(RuntimeException failure) {
+        if (failure instanceof CliException known) {
+            return known.exitCode() != ExitCode.UNREACHABLE;
+        }
+        return failure instanceof StatusRuntimeException refused
+                && !AGAIN.contains(refused.getStatus().getCode());
+    }
+
+    static Report report(String name, boolean isDrained, SetDrainedReply reply) {
+        return new Report()
+                .fact("name", Cell.of(name))
+                .fact("drained", Cell.yesOrNo(isDrained))
+                .fact("was_drained", Cell.yesOrNo(reply.getWasDrained()))
+                .fact("leader", Cell.of(reply.getLeader()));
+    }
+}

@@ -1,0 +1,25 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.proto.admin.StatusRequest;
+import picocli.CommandLine.Command;
+
+/** {@code leader show}. */
+@Command(name = "show", description = "Show the leader, after a quorum has confirmed it.")
+public final class LeaderShowCommand extends OnlineCommand {
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        StatusReply reply = endpoints.stub().status(StatusRequest.getDefaultInstance());
+        if (reply.getLeader().isEmpty()) {
+            throw new CliException(ExitCode.NO_QUORUM, "no leader has a quorum; see 'quorumgate status'");
+        }
+        show(new Report().fact("leader", Cell.of(reply.getLeader())).fact("term", Cell.of(reply.getTerm())));
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.proto.admin.AddMemberRequest;
+import dev.quorumgate.proto.admin.MemberAddress;
+import dev.quorumgate.proto.admin.MemberProgress;
+import dev.quorumgate.proto.admin.PromoteMemberRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code member add}. */
+@Command(
+        name = "add",
+        description = {
+            "Add a node that was started with --cluster.join. Without --promote, it joins as a non-voter.",
+            "Prints the command that starts the node. With --dry-run, does nothing else."
+        })
+public final class MemberAddCommand extends MembershipCommand.OfNewNode {
+    private static final long PAUSE_MILLIS = 200;
+
+    @Parameters(
+            paramLabel = MemberAddressConverter.LABEL,
+            converter = MemberAddressConverter.class,
+            description = "The new node.")
+    private MemberAddress node = MemberAddress.getDefaultInstance();
+
+    @Option(names = "--promote", description = "Promote the node to voter once it has caught up.")
+    private boolean isPromoting;
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) throws InterruptedException {
+        MemberProgress last = follow(endpoints
+                .stub()
+                .addMember(AddMemberRequest.newBuilder()
+                        .setMember(node)
+                        .setWaitMillis(waitForNode().toMillis())
+                        .setDryRun(force().isDryRun())
+                        .setForceClusterId(force().clusterId())
+                        .build()));
+        if (!isPromoting || force().isDryRun()) {
+            show(last);
+            if (!force().isDryRun() && !last.getNothingToDo()) {
+                say(node.getName()
+                        + " is still a non-voter, so it does not help when another member fails; run: quorumgate member promote "
+                        + node.getName());
+            }
+            return ExitCode.DONE;
+        }
+        if (!last.getNote().isEmpty()) {
+            say(last.getNote());
+        }
+        promote(endpoints);
+        return ExitCode.DONE;
+    }
+
+    /** The cluster refuses to promote the node until it has caught up. */
+    private void promote(Endpoints endpoints) throws InterruptedException {
+        PromoteMemberRequest request = PromoteMemberRequest.newBuilder()
+                .setName(node.getName())
+                .setForceClusterId(force().clusterId())
+                .build();
+        long end = System.nanoTime() + waitForNode().toNanos();
+        while (true) {
+            try {
+                show(request.getName(), endpoints.stub(timeout()).promoteMember(request));
+                return;
+            } catch (StatusRuntimeException e) {
+                if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION || System.nanoTime() - end >= 0) {
+                    throw e;
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.CliMessages;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.MemberAddress;
+import dev.quorumgate.proto.admin.NodeReport;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.proto.admin.StatusRequest;
+import picocli.CommandLine.Command;
+
+/** {@code member list}. */
+@Command(name = "list", description = "List the members, their addresses, and nodes waiting to be added.")
+public final class MemberListCommand extends OnlineCommand {
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        StatusReply reply = endpoints.stub().status(StatusRequest.getDefaultInstance());
+        Report report = new Report();
+        Report.Section members = report.section("members")
+                .column("name")
+                .column("role")
+                .column("peer_id")
+                .column("raft_address", "RAFT")
+                .column("admin_address", "ADMIN")
+                .number("applied_index", "APPLIED")
+                .number("lag_entries", "LAG");
+        for (StatusReply.Row row : reply.getMembersList()) {
+            NodeReport node = row.getReport();
+            MemberAddress member = node.getMember();
+            members.row(
+                    Cell.of(member.getName()),
+                    Cell.of(
+                            CliMessages.word(node.getRole()),
+                            CliMessages.word(node.getRole()).replace('_', '-')),
+                    Cell.of(member.getPeerId()),
+                    Cell.of(member.getRaftAddress()),
+                    Cell.of(member.getAdminAddress()),
+                    Cell.count(node.getVersion().isEmpty() ? -1 : node.getAppliedIndex()),
+                    Cell.count(row.getLagEntries()));
+        }
+        show(report);
+        return ExitCode.DONE;
+    }
+}

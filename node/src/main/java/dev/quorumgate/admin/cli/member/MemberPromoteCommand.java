@@ -1,0 +1,28 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.proto.admin.PromoteMemberRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code member promote}. */
+@Command(name = "promote", description = "Promote a non-voter that has caught up to voter.")
+public final class MemberPromoteCommand extends MembershipCommand {
+    @Parameters(paramLabel = "NAME", description = "The member.")
+    private String name = "";
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        show(
+                name,
+                endpoints
+                        .stub()
+                        .promoteMember(PromoteMemberRequest.newBuilder()
+                                .setName(name)
+                                .setDryRun(force().isDryRun())
+                                .setForceClusterId(force().clusterId())
+                                .build()));
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,26 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.proto.admin.SetDrainedRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code undrain}. */
+@Command(name = "undrain", description = "Return a drained node to service, and revoke its permission to stop.")
+public final class UndrainCommand extends OnlineCommand {
+    @Parameters(paramLabel = "NAME", description = "The node.")
+    private String name = "";
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        show(DrainCommand.report(
+                name,
+                false,
+                endpoints
+                        .stub()
+                        .setDrained(SetDrainedRequest.newBuilder().setName(name).build())));
+        return ExitCode.DONE;
+    }
+}

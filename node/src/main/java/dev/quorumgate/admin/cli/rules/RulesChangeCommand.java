@@ -1,0 +1,135 @@
+package dev.quorumgate.admin.cli.rules;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ClusterCommand;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.Prompt;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.proto.admin.ApplyRulesIfRequest;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import dev.quorumgate.proto.admin.GetRulesReply;
+import dev.quorumgate.proto.admin.GetRulesRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import picocli.CommandLine.Option;
+
+/** A command that sends a rules document to the cluster, and shows its effects. */
+abstract class RulesChangeCommand extends ClusterCommand {
+    private static final int CONTEXT_LINES = 3;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "Number of groups to list for each effect, at most 1000. Default: ${DEFAULT-VALUE}.")
+    private int limit;
+
+    @Override
+    protected final Duration maxWait() {
+        return timeout().plus(STEPS);
+    }
+
+    /** Gives a document the same line ends from every editor. */
+    static String normalize(String text) {
+        return text.replaceAll("\r\n?", "\n");
+    }
+
+    final GetRulesReply currentRules() throws Exception {
+        return withEndpoints(endpoints -> endpoints.stub().getRules(GetRulesRequest.getDefaultInstance()));
+    }
+
+    /**
+     * Sends a document. If it is invalid, prints the errors and throws with {@link ExitCode#USAGE}.
+     *
+     * @param file the name of the document in error messages
+     * @param version the version that the current rules must have, if any
+     */
+    final ApplyRulesReply send(String file, ApplyRulesRequest.Builder request, OptionalLong version) throws Exception {
+        ApplyRulesReply reply = withEndpoints(endpoints -> version.isEmpty()
+                ? endpoints.stub().applyRules(request.build())
+                : endpoints
+                        .stub()
+                        .applyRulesIf(ApplyRulesIfRequest.newBuilder()
+                                .setChange(request)
+                                .setVersion(version.getAsLong())
+                                .build()));
+        reply.getMistakesList().forEach(error -> say(file + ":" + error));
+        if (reply.getMistakesCount() > 0) {
+            throw new CliException(ExitCode.USAGE, "the rules are invalid; nothing was changed");
+        }
+        return reply;
+    }
+
+    final void printWarnings(ApplyRulesReply reply) {
+        reply.getWarningsList().forEach(warning -> say("warning: " + warning));
+    }
+
+    /** Returns the effects that need a confirmation, as phrases that continue "these rules". */
+    static List<String> risks(ApplyRulesReply preview, String text) {
+        List<String> risks = new ArrayList<>();
+        if (preview.getNeedsConfirmation()) {
+            risks.add("lock clients out");
+        }
+        if (RulesParser.hasAccessSection(preview.getPreviousText()) && !RulesParser.hasAccessSection(text)) {
+            risks.add("remove the access section");
+        }
+        for (ApplyRulesReply.Effect effect : preview.getEffectsList()) {
+            if (effect.getKind().equals("stops_adding") && effect.getGroups() > 0) {
+                risks.add("stop aggregating the totals of " + effect.getGroups()
+                        + (effect.getGroups() == 1 ? " group" : " groups"));
+            }
+        }
+        return risks;
+    }
+
+    /** Shows the changed lines and their effects on stderr, and asks whether to apply them. */
+    final boolean confirm(Prompt prompt, String file, ApplyRulesReply preview, String text) throws IOException {
+        say(diff(preview, file, text) + "\n");
+        err().print(OutputFormat.TABLE.write(RulesEffects.addTo(new Report(), preview, limit), false));
+        err().println();
+        printWarnings(preview);
+        List<String> risks = risks(preview, text);
+        return prompt.confirm(
+                risks.isEmpty() ? "Apply these rules?" : "These rules " + String.join(" and ", risks) + ". Apply them?",
+                false);
+    }
+
+    /** Shows the result of a confirmed change. A table would repeat what {@link #confirm} has shown. */
+    final void showConfirmed(ApplyRulesReply reply, String text) {
+        if (format() == OutputFormat.TABLE) {
+            say("the rules were applied");
+        } else {
+            show(report(reply, text, true));
+        }
+    }
+
+    static String diff(ApplyRulesReply reply, String file, String text) {
+        List<String> before = reply.getPreviousText().lines().toList();
+        return String.join(
+                "\n",
+                UnifiedDiffUtils.generateUnifiedDiff(
+                        "cluster",
+                        file,
+                        before,
+                        DiffUtils.diff(before, text.lines().toList()),
+                        CONTEXT_LINES));
+    }
+
+    final Report report(ApplyRulesReply reply, String text, boolean isAccepted) {
+        boolean differs = !reply.getPreviousText().equals(text);
+        Report report = new Report()
+                .fact("differs", Cell.yesOrNo(differs))
+                .fact("applied", Cell.yesOrNo(differs && isAccepted))
+                .fact("needs_confirmation", Cell.yesOrNo(reply.getNeedsConfirmation()));
+        return RulesEffects.addTo(report, reply, limit);
+    }
+}

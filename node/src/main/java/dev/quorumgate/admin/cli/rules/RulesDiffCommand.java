@@ -1,0 +1,31 @@
+package dev.quorumgate.admin.cli.rules;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import picocli.CommandLine.Command;
+
+/** {@code rules diff}. */
+@Command(
+        name = "diff",
+        description = "Compare a file with the rules of the cluster, and show which groups it would affect.")
+public final class RulesDiffCommand extends RulesFileCommand {
+    @Override
+    protected ExitCode run() throws Exception {
+        String text = text();
+        ApplyRulesReply reply =
+                sendAndWarn(ApplyRulesRequest.newBuilder().setText(text).setDryRun(true));
+        String diff = diff(reply, file(), text);
+        Report report = report(reply, text, false);
+        if (format() != OutputFormat.TABLE) {
+            report.fact("diff", Cell.of(diff));
+        } else if (!diff.isEmpty()) {
+            out().println(diff + "\n");
+        }
+        show(report);
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,97 @@
+package dev.quorumgate.admin.cli.rules;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.Prompt;
+import dev.quorumgate.admin.cli.base.ServerErrors;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import dev.quorumgate.proto.admin.GetRulesReply;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code rules edit}. */
+@Command(
+        name = "edit",
+        description = {
+            "Edit the rules in $VISUAL or $EDITOR, review the effects, and apply them.",
+            "If the rules are invalid, or someone else has changed them meanwhile, nothing is applied, and your text"
+                    + " is kept in a file.",
+            "Without an interactive terminal, the command does not ask. It then needs --yes to remove the access"
+                    + " section, stop aggregating stored totals or lock clients out."
+        })
+public final class RulesEditCommand extends RulesChangeCommand {
+    @Option(names = "--yes", description = "Apply the rules without asking, even if they lock clients out.")
+    private boolean isSure;
+
+    @Override
+    protected ExitCode run() throws Exception {
+        GetRulesReply original = currentRules();
+        Optional<Prompt> prompt = isSure ? Optional.empty() : Prompt.ifInteractive(err(), false);
+        try (RulesDraftFile draft = new RulesDraftFile(original.getText(), this::say)) {
+            ExitCode code;
+            do {
+                draft.edit();
+                if (!draft.hasChanges()) {
+                    say("nothing was changed, because the file was not modified");
+                    return ExitCode.DONE;
+                }
+                code = submit(draft, OptionalLong.of(original.getVersion()), prompt);
+            } while (code != ExitCode.DONE
+                    && prompt.isPresent()
+                    && prompt.get().confirm("Edit again?", code == ExitCode.USAGE));
+            return code;
+        } catch (StatusRuntimeException e) {
+            if (ServerErrors.of(e).exitCode() != ExitCode.REFUSED) {
+                throw e;
+            }
+            throw new CliException(ExitCode.REFUSED, "nothing was applied, because someone else has changed the rules");
+        }
+    }
+
+    /** Returns an exit code if another edit could solve the problem, and throws otherwise. */
+    private ExitCode submit(RulesDraftFile draft, OptionalLong version, Optional<Prompt> prompt) throws Exception {
+        String text = draft.text();
+        ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);
+        ApplyRulesReply preview;
+        try {
+            preview = send(draft.file(), request.setDryRun(true), version);
+        } catch (CliException e) {
+            if (e.exitCode() != ExitCode.USAGE) {
+                throw e;
+            }
+            say(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
+        boolean isApproved = prompt.isPresent()
+                ? confirm(prompt.get(), draft.file(), preview, text)
+                : approveUnattended(preview, text);
+        if (!isApproved) {
+            say("nothing was changed");
+            return ExitCode.REFUSED;
+        }
+        ApplyRulesReply reply = send(draft.file(), request.setDryRun(false), version);
+        draft.markApplied(text);
+        if (prompt.isPresent()) {
+            showConfirmed(reply, text);
+        } else {
+            show(report(reply, text, true));
+        }
+        return ExitCode.DONE;
+    }
+
+    private boolean approveUnattended(ApplyRulesReply preview, String text) {
+        printWarnings(preview);
+        List<String> risks = risks(preview, text);
+        if (isSure || risks.isEmpty()) {
+            return true;
+        }
+        show(report(preview, text, false));
+        say("these rules " + String.join(" and ", risks) + "; to confirm, add --yes");
+        return false;
+    }
+}

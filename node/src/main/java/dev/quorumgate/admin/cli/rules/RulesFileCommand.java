@@ -1,0 +1,59 @@
+package dev.quorumgate.admin.cli.rules;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.BoundedFileReader;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A command that reads the new rules from a file or from stdin. */
+abstract class RulesFileCommand extends RulesChangeCommand {
+    @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for stdin. See docs/rules.md.")
+    private String file = "";
+
+    @Option(
+            names = "--if-version",
+            paramLabel = "N",
+            description =
+                    "Reject the file if the rules have changed since this version, which 'rules get -o json' shows.")
+    private @Nullable Long ifVersion;
+
+    final String file() {
+        return file;
+    }
+
+    final boolean readsStdin() {
+        return Set.of("-", "/dev/stdin", "/dev/fd/0").contains(file);
+    }
+
+    final String text() throws IOException {
+        if (!readsStdin() && Files.notExists(Path.of(file))) {
+            throw CliException.noSuchFile(file);
+        }
+        return normalize(readsStdin() ? BoundedFileReader.text("stdin", System.in) : BoundedFileReader.text(Path.of(file)));
+    }
+
+    final OptionalLong ifVersion() {
+        if (ifVersion != null && ifVersion < 0) {
+            throw new CliException(ExitCode.USAGE, "--if-version must be 0 or more");
+        }
+        return ifVersion == null ? OptionalLong.empty() : OptionalLong.of(ifVersion);
+    }
+
+    final ApplyRulesReply sendAndWarn(ApplyRulesRequest.Builder request) throws Exception {
+        ApplyRulesReply reply = send(file, request, ifVersion());
+        printWarnings(reply);
+        if (request.getDryRun() && reply.getNeedsConfirmation()) {
+            say("warning: these rules lock clients out, so 'rules apply' needs --yes");
+        }
+        return reply;
+    }
+}

@@ -1,0 +1,26 @@
+package dev.quorumgate.admin.cli.rules;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.GetRulesReply;
+import dev.quorumgate.proto.admin.GetRulesRequest;
+import picocli.CommandLine.Command;
+
+/** {@code rules get}. */
+@Command(name = "get", description = "Print the rules as they were applied, with their comments.")
+public final class RulesGetCommand extends OnlineCommand {
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        GetRulesReply reply = endpoints.stub().getRules(GetRulesRequest.getDefaultInstance());
+        if (format() == OutputFormat.TABLE) {
+            out().print(reply.getText()); // YAML allows no escape codes
+        } else {
+            show(new Report().fact("version", Cell.of(reply.getVersion())).fact("text", Cell.of(reply.getText())));
+        }
+        return ExitCode.DONE;
+    }
+}

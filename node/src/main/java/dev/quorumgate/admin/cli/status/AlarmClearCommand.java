@@ -1,0 +1,92 @@
+package dev.quorumgate.admin.cli.status;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.CellStyle;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.Alarm;
+import dev.quorumgate.proto.admin.AlarmKind;
+import dev.quorumgate.proto.admin.ClearAlarmsReply;
+import dev.quorumgate.proto.admin.ClearAlarmsRequest;
+import java.util.Arrays;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code alarm clear}. */
+@Command(
+        name = "clear",
+        description = {
+            "Check alarms again, and clear those whose cause is gone.",
+            "Exit code 6: the cause of an alarm still exists."
+        })
+public final class AlarmClearCommand extends OnlineCommand {
+    private static final String KINDS =
+            "NOSPACE, NOMEMORY, CORRUPT, DIVERGED, CLOCK_SKEW, SLOW_DISK, BAD_CONFIG, NO_LEADER, TWO_LEADERS or IMPAIRED";
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "NAME",
+            defaultValue = "",
+            description = "Only alarms of this member. Default: all members.")
+    private String name = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "KIND",
+            defaultValue = "",
+            description = KINDS + ". Default: all of them.")
+    private String kind = "";
+
+    @Option(names = "--dry-run", description = "Check the alarms, but clear none.")
+    private boolean isDryRun;
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        ClearAlarmsReply reply = endpoints
+                .stub()
+                .clearAlarms(ClearAlarmsRequest.newBuilder()
+                        .setMember(name)
+                        .setKind(kind())
+                        .setDryRun(isDryRun)
+                        .build());
+        Report report = new Report().fact("dry_run", Cell.yesOrNo(isDryRun));
+        Report.Section alarms = report.section("alarms")
+                .column("member")
+                .column("kind")
+                .column("cleared")
+                .column("detail");
+        reply.getClearedList().forEach(alarm -> row(alarms, alarm, true));
+        reply.getRemainingList().forEach(alarm -> row(alarms, alarm, false));
+        show(report);
+        if (reply.getRemainingCount() > 0) {
+            say("the cause of " + reply.getRemainingCount() + " of the alarms still exists");
+        }
+        return reply.getRemainingCount() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+    }
+
+    private static void row(Report.Section alarms, Alarm alarm, boolean isCleared) {
+        alarms.row(
+                Cell.of(alarm.getMember()),
+                Cell.of(alarm.getKind().name()),
+                Cell.yesOrNo(isCleared).in(isCleared ? CellStyle.GOOD : CellStyle.BAD),
+                Cell.of(alarm.getDetail()));
+    }
+
+    private AlarmKind kind() {
+        if (kind.isEmpty()) {
+            return AlarmKind.ALARM_KIND_UNSPECIFIED;
+        }
+        return Arrays.stream(AlarmKind.values())
+                .filter(each -> each != AlarmKind.UNRECOGNIZED
+                        && each != AlarmKind.ALARM_KIND_UNSPECIFIED
+                        && each.name().equals(kind.toUpperCase(Locale.ROOT)))
+                .findFirst()
+                .orElseThrow(() -> usage("KIND: expected " + KINDS + ", got '" + kind + "'"));
+    }
+}

@@ -1,0 +1,40 @@
+package dev.quorumgate.admin.cli.status;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.CliMessages;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.CellStyle;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.Alarm;
+import dev.quorumgate.proto.admin.ListAlarmsReply;
+import dev.quorumgate.proto.admin.ListAlarmsRequest;
+import picocli.CommandLine.Command;
+
+/** {@code alarm list}. */
+@Command(name = "list", description = "List the alarms of all members.")
+public final class AlarmListCommand extends OnlineCommand {
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        ListAlarmsReply reply = endpoints.stub().listAlarms(ListAlarmsRequest.getDefaultInstance());
+        Report report = new Report();
+        Report.Section alarms = report.section("alarms")
+                .column("member")
+                .column("kind")
+                .column("since")
+                .column("detail");
+        for (Alarm alarm : reply.getAlarmsList()) {
+            alarms.row(
+                    Cell.of(alarm.getMember()),
+                    Cell.of(alarm.getKind().name()).in(CellStyle.BAD),
+                    CliMessages.time(alarm.getSinceNanos()),
+                    Cell.of(alarm.getDetail()));
+        }
+        show(report);
+        if (reply.getSilentCount() > 0) {
+            say("could not be queried: " + String.join(", ", reply.getSilentList()));
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,35 @@
+package dev.quorumgate.admin.cli.status;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.CliCommand;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.gateway.telemetry.BuildInfo;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code version}: the version of this program. {@code status} shows those of the nodes. */
+@Command(name = "version", description = "Show the version, the source revision and the Java version.")
+public final class VersionCommand extends CliCommand {
+    @Option(names = "--short", description = "Show only the version.")
+    private boolean isShort;
+
+    @Override
+    protected ExitCode run() {
+        BuildInfo build = BuildInfo.load();
+        if (isShort) {
+            out().println(build.version());
+        } else if (format() == OutputFormat.TABLE) {
+            out().print(build.text());
+        } else {
+            show(new Report()
+                    .fact("version", Cell.of(build.version()))
+                    .fact("branch", Cell.of(build.branch()))
+                    .fact("revision", Cell.of(build.revision()))
+                    .fact("java_version", Cell.of(build.javaVersion()))
+                    .fact("platform", Cell.of(build.operatingSystem() + "/" + build.architecture())));
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliCommand;
+import dev.quorumgate.common.text.ShellQuoting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import picocli.CommandLine.Option;
+
+/** The base of the {@code tls} commands, which work on the folder of an authority. */
+abstract class TlsCommand extends CliCommand {
+    static final String DAYS_HELP = "Validity period in days. Default: ${DEFAULT-VALUE}.";
+
+    private static final Path DEFAULT_FOLDER = Path.of("tls");
+    private static final int DAYS_MAX = 36_500;
+
+    @Option(names = "--dir", paramLabel = "DIR", description = "CA directory. Default: ./tls.", order = 80)
+    private Path folder = DEFAULT_FOLDER;
+
+    final Path folder() {
+        return folder;
+    }
+
+    final Instant endAfter(int days) {
+        if (days < 1 || days > DAYS_MAX) {
+            throw usage("--days: expected a number from 1 to " + DAYS_MAX + ", got " + days);
+        }
+        return Instant.now().plus(Duration.ofDays(days));
+    }
+
+    /** Another {@code tls} command for the same folder, as a suggestion. */
+    final String command(String words) {
+        return "quorumgate tls " + words
+                + (folder.equals(DEFAULT_FOLDER) ? "" : " --dir=" + ShellQuoting.quote(folder.toString()));
+    }
+}

@@ -1,0 +1,40 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code tls init}: creates an authority. */
+@Command(name = "init", description = "Create a certificate authority (CA): ca.crt and ca.key. An existing CA is kept.")
+public final class TlsInitCommand extends TlsCommand {
+    @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
+    private int days = CertificateAuthority.DAYS;
+
+    @Override
+    protected ExitCode run() throws IOException, GeneralSecurityException {
+        Instant end = endAfter(days);
+        boolean exists = CertificateAuthority.existsIn(folder());
+        CertificateAuthority ca = exists ? existing() : CertificateAuthority.create(folder(), end);
+        CertificateTable table = new CertificateTable();
+        table.add(folder(), ca.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
+        show(table.report());
+        say("keep " + folder().resolve(CertificateAuthority.KEY) + " secret, and back it up; the nodes do not need it");
+        say("next, create the node certificates: " + command("node HOST..."));
+        return ExitCode.DONE;
+    }
+
+    private CertificateAuthority existing() {
+        try {
+            return CertificateAuthority.open(folder());
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "'" + folder() + "' already has a CA, but " + e.getMessage()
+                            + "; restore the file, or use another --dir");
+        }
+    }
+}

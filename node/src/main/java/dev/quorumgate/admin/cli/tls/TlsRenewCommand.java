@@ -1,0 +1,82 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tls renew}: signs certificates again. */
+@Command(name = "renew", description = "Renew certificates. They keep their names and keys.")
+public final class TlsRenewCommand extends SigningCommand {
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "A node or operator. Default: all.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--authority",
+            description = "First extend the CA certificate to ten years from now. Existing certificates stay valid.")
+    private boolean extendsCa;
+
+    @Override
+    protected ExitCode run() throws IOException, GeneralSecurityException {
+        Instant end = end();
+        CertificateAuthority ca = CertificateAuthority.open(folder());
+        List<SubjectFolder> selected = selected();
+        for (SubjectFolder each : selected) {
+            requireKnownIssuer(ca, each);
+        }
+        CertificateTable table = new CertificateTable();
+        if (extendsCa) {
+            Instant usual = endAfter(CertificateAuthority.DAYS);
+            ca = ca.extendTo(end.isAfter(usual) ? end : usual);
+            table.add(folder(), ca.certificate(), CertificateStatus.RENEWED);
+        }
+        for (SubjectFolder each : selected) {
+            each.renew(ca, end);
+            table.add(each.path(), each.certificate(), CertificateStatus.RENEWED);
+        }
+        show(table.report());
+        warnIfShortened(ca, end);
+        if (!selected.isEmpty()) {
+            say(
+                    "next, copy tls.crt and ca.crt of each directory over the old files, in any order; nodes need no restart, but a load balancer needs a reload");
+            say("this renewed only certificates in '" + folder()
+                    + "'; repeat it with --dir for each other CA, such as that of the load balancer");
+        }
+        if (extendsCa) {
+            say("also give the new ca.crt to the load balancers and clients that have the old one");
+        }
+        return ExitCode.DONE;
+    }
+
+    private List<SubjectFolder> selected() throws IOException {
+        List<SubjectFolder> all = SubjectFolder.allIn(folder());
+        List<String> known = all.stream().map(SubjectFolder::name).toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new CliException(
+                        ExitCode.NOT_FOUND,
+                        "there is no certificate for '" + name + "' in '" + folder() + "'; it has "
+                                + (known.isEmpty() ? "none" : String.join(", ", known)));
+            }
+        }
+        return all.stream()
+                .filter(each -> names.isEmpty() || names.contains(each.name()))
+                .toList();
+    }
+
+    /** A renewal must not give access to a certificate that never had it. */
+    private static void requireKnownIssuer(CertificateAuthority ca, SubjectFolder subject) throws IOException {
+        if (!ca.hasSigned(subject.certificate())) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "another CA has signed the certificate in '" + subject.path()
+                            + "'; move that directory away, or sign it with 'tls node' or 'tls operator'");
+        }
+    }
+}
