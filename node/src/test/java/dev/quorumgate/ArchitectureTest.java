@@ -167,14 +167,14 @@ class ArchitectureTest {
     @Test
     void eachPackageIsSmallAndSaysWhatBelongsThere() throws IOException {
         try (Stream<Path> all = Files.walk(SOURCES)) {
-            for (Path folder : all.filter(Files::isDirectory).skip(1).toList()) {
-                assertThat(folder.resolve("package-info.java"))
+            for (Path directory : all.filter(Files::isDirectory).skip(1).toList()) {
+                assertThat(directory.resolve("package-info.java"))
                         .content()
                         .startsWith("/**")
                         .contains("@NullMarked");
-                try (Stream<Path> files = Files.list(folder)) {
+                try (Stream<Path> files = Files.list(directory)) {
                     assertThat(files.filter(Files::isRegularFile).filter(file -> !file.endsWith("package-info.java")))
-                            .as("files in " + folder)
+                            .as("files in " + directory)
                             .hasSizeLessThanOrEqualTo(PACKAGE_FILES_MAX);
                 }
             }

@@ -68,7 +68,7 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
             command.addAll(List.of(
                     program,
                     "--name=" + name,
-                    "--data-dir=" + run.folder(name),
+                    "--data-dir=" + run.directory(name),
                     "--listen-client-urls=" + url + port,
                     "--advertise-client-urls=" + url + port,
                     "--listen-peer-urls=" + url + peerPort,

@@ -22,7 +22,7 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
 
     /** Returns a directory with a node's certificate, made as in the guide. */
     static Path createCertificate(TestRun run) throws IOException, InterruptedException {
-        Path directory = run.folder("certificates").resolve("tls");
+        Path directory = run.directory("certificates").resolve("tls");
         Cli cli = Cli.of(run, List.of());
         cli.require("tls", "init", "--dir=" + directory);
         cli.require("tls", "node", "localhost", "--dir=" + directory);

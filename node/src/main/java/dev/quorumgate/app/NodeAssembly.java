@@ -3,7 +3,7 @@ package dev.quorumgate.app;
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
-import dev.quorumgate.app.bootstrap.DataFolderCheck;
+import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
 import dev.quorumgate.app.bootstrap.InitialCatchUp;
 import dev.quorumgate.app.bootstrap.BootstrapRestore;
 import dev.quorumgate.app.bootstrap.MembershipCheckingReader;
@@ -75,9 +75,9 @@ import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.NodeIdentity;
-import dev.quorumgate.storage.folder.ServeCommandLine;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.NodeIdentity;
+import dev.quorumgate.storage.directory.ServeCommandLine;
 import dev.quorumgate.storage.rocks.GroupStore;
 import io.grpc.ServerServiceDefinition;
 import java.io.Closeable;
@@ -194,20 +194,20 @@ final class NodeAssembly implements Closeable {
         logAddresses(config.cluster());
         Optional<NodeTls> tls = NodeTls.open(config.cluster());
         tls.ifPresent(each -> parts.opened("certificates", each));
-        DataDirectory folder = parts.opened(
+        DataDirectory directory = parts.opened(
                 "data directory", DataDirectory.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
-        data = folder;
-        BootstrapRestore.clearInterrupted(config, folder);
+        data = directory;
+        BootstrapRestore.clearInterrupted(config, directory);
         DiskSpaceMonitor.requireRoom(config.storage(), config.storageReserveBytes());
-        BootstrapRestore.runIfAlone(config, folder);
+        BootstrapRestore.runIfAlone(config, directory);
         Optional<PushgatewayTakeover> takeover = PushgatewayTakeover.due(config);
         if (takeover.isPresent()) {
             takeover.get().begin();
             supervisor.readiness().setTakingOver(true);
         }
-        DataDirectory.Identity identity = DataFolderCheck.of(folder, config.cluster());
-        folder.rememberStart(new ServeCommandLine(config.shownFlags().given()));
-        return new Storage(webConfig, tls, identity, new NodeIdentity(folder, identity), takeover);
+        DataDirectory.Identity identity = DataDirectoryCheck.of(directory, config.cluster());
+        directory.rememberStart(new ServeCommandLine(config.shownFlags().given()));
+        return new Storage(webConfig, tls, identity, new NodeIdentity(directory, identity), takeover);
     }
 
     /** Creates the Raft node and starts its watches. Raft itself starts in {@link #joinCluster}. */
@@ -390,10 +390,10 @@ final class NodeAssembly implements Closeable {
     }
 
     private void markStopping() {
-        DataDirectory folder = data;
+        DataDirectory directory = data;
         try {
-            if (folder != null) {
-                folder.markStopping();
+            if (directory != null) {
+                directory.markStopping();
             }
         } catch (IOException e) {
             logger.debug("cannot mark the data directory as stopping, so a new process will not wait for it", e);

@@ -1,6 +1,6 @@
 package dev.quorumgate.app;
 
-import dev.quorumgate.app.bootstrap.DataFolderCheck;
+import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
 import dev.quorumgate.app.bootstrap.BootstrapRestore;
 import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
 import dev.quorumgate.app.wiring.BindCheck;
@@ -12,8 +12,8 @@ import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.webconfig.WebConfigFile;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +28,9 @@ final class Preflight {
     enum Scope {
         /** The flags, the files that they name, and the permissions. This works while the node runs. */
         CONFIG,
-        /** That no other process uses the addresses or the data folder. */
+        /** That no other process uses the addresses or the data directory. */
         ADDRESSES,
-        /** The content of the data folder, and the file of a Pushgateway. This takes about as long as a start. */
+        /** The content of the data directory, and the file of a Pushgateway. This takes about as long as a start. */
         ALL
     }
 
@@ -67,8 +67,8 @@ final class Preflight {
         preflight.checkOverlaps();
         preflight.run(() -> HeapFlagsCheck.requireRoom(config.push()));
         if (scope != Scope.CONFIG) {
-            // first, because a stopping process uses its addresses until it releases the folder
-            preflight.run(() -> preflight.checkDataFolder(scope == Scope.ALL));
+            // first, because a stopping process uses its addresses until it releases the directory
+            preflight.run(() -> preflight.checkDataDirectory(scope == Scope.ALL));
             preflight.checkAddresses();
         } else if (IS_SERVICE) {
             preflight.checkPermissions();
@@ -84,10 +84,10 @@ final class Preflight {
     private void addWarnings(Scope scope) {
         warnings.addAll(HeapFlagsCheck.withOtherWarnings(config));
         config.backups()
-                .map(NodeConfig.Backups::folder)
-                .filter(folder -> !Files.isDirectory(folder) || !Files.isWritable(folder))
-                .ifPresent(folder -> warnings.add(
-                        "--backup.path: '" + folder + "' is not a writable directory, so backups will fail"));
+                .map(NodeConfig.Backups::directory)
+                .filter(directory -> !Files.isDirectory(directory) || !Files.isWritable(directory))
+                .ifPresent(directory -> warnings.add(
+                        "--backup.path: '" + directory + "' is not a writable directory, so backups will fail"));
         if (scope == Scope.CONFIG && !IS_SERVICE) {
             // These are not errors, because the node may run as another user, or on another machine.
             Preflight preflight = new Preflight(config);
@@ -115,10 +115,10 @@ final class Preflight {
         return warnings;
     }
 
-    /** The service creates this folder at each start, and becomes its owner. */
-    private static boolean isProvidedBySystemd(Path folder) {
+    /** The service creates this directory at each start, and becomes its owner. */
+    private static boolean isProvidedBySystemd(Path directory) {
         String provided = System.getenv("STATE_DIRECTORY");
-        return provided != null && folder.startsWith(provided);
+        return provided != null && directory.startsWith(provided);
     }
 
     private void checkFiles() {
@@ -192,7 +192,7 @@ final class Preflight {
         return listeners;
     }
 
-    private void checkDataFolder(boolean withContent) throws IOException, InterruptedException {
+    private void checkDataDirectory(boolean withContent) throws IOException, InterruptedException {
         Path disk = DataDirectory.requireWritable(config.storage());
         run(() -> DiskSpaceMonitor.requireRoom(disk, config.storageReserveBytes()));
         Optional<DataDirectory> used = DataDirectory.openIfUsedBefore(config.storage(), NodeAssembly.PREDECESSOR_MAX);
@@ -203,9 +203,9 @@ final class Preflight {
             BootstrapRestore.requireBackup(config.restoreFrom().get());
         }
         if (used.isPresent()) {
-            try (DataDirectory folder = used.get()) {
+            try (DataDirectory directory = used.get()) {
                 if (withContent) {
-                    DataIntegrityCheck.requireReadable(folder, DataFolderCheck.dryRun(folder, config.cluster()));
+                    DataIntegrityCheck.requireReadable(directory, DataDirectoryCheck.dryRun(directory, config.cluster()));
                 }
             }
         }

@@ -12,7 +12,7 @@ import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.security.Security;
 import java.util.ArrayList;
@@ -112,8 +112,8 @@ final class ServeCommand {
             if (e.join().isPresent()) {
                 next.add("--cluster.join=" + e.join().get());
             } else {
-                try (DataDirectory folder = DataDirectory.open(config.storage())) {
-                    BootstrapRestore.run(config, folder);
+                try (DataDirectory directory = DataDirectory.open(config.storage())) {
+                    BootstrapRestore.run(config, directory);
                 }
             }
             start(NodeConfigReader.read(next, System.getenv()), next, termination);

@@ -78,15 +78,15 @@ public final class TrainingRun {
         Runtime.getRuntime().halt(NodeExitCode.STOPPED.number());
     }
 
-    private static void run(Path folder, int rounds)
+    private static void run(Path directory, int rounds)
             throws IOException, GeneralSecurityException, InvalidConfigException, ExecutionException,
                     InterruptedException {
-        SocketFactory https = createCertificates(Files.createDirectories(folder).resolve("tls"));
+        SocketFactory https = createCertificates(Files.createDirectories(directory).resolve("tls"));
         List<Integer> ports = freePorts(3 * NODES);
         List<NodeAssembly> nodes = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
-            Files.writeString(folder.resolve("web-" + node + ".yml"), WEB_CONFIGS.get(node));
-            NodeConfig config = NodeConfigReader.read(flags(node, ports, folder), Map.of());
+            Files.writeString(directory.resolve("web-" + node + ".yml"), WEB_CONFIGS.get(node));
+            NodeConfig config = NodeConfigReader.read(flags(node, ports, directory), Map.of());
             Logging.configure(config.log());
             nodes.add(new NodeAssembly(config, new Supervisor(), new ShutdownHook()));
         }
@@ -106,19 +106,19 @@ public final class TrainingRun {
     }
 
     /** Returns the sockets for a client that trusts them. */
-    private static SocketFactory createCertificates(Path folder) throws IOException, GeneralSecurityException {
+    private static SocketFactory createCertificates(Path directory) throws IOException, GeneralSecurityException {
         StringWriter output = new StringWriter();
         PrintWriter printer = new PrintWriter(output);
-        if (Cli.run(List.of("tls", "init", "--dir=" + folder), printer, printer) != 0
-                || Cli.run(List.of("tls", "node", "localhost", "--dir=" + folder), printer, printer) != 0) {
+        if (Cli.run(List.of("tls", "init", "--dir=" + directory), printer, printer) != 0
+                || Cli.run(List.of("tls", "node", "localhost", "--dir=" + directory), printer, printer) != 0) {
             throw new IOException(output.toString());
         }
-        return CaCertificates.clientContext(PemFiles.certificates(folder.resolve(PemFiles.CA_CERTS)))
+        return CaCertificates.clientContext(PemFiles.certificates(directory.resolve(PemFiles.CA_CERTS)))
                 .getSocketFactory();
     }
 
     /** @param ports those for HTTP, then those for Raft, then the admin ports */
-    private static List<String> flags(int node, List<Integer> ports, Path folder) {
+    private static List<String> flags(int node, List<Integer> ports, Path directory) {
         String members = IntStream.range(0, NODES)
                 .mapToObj(each ->
                         "n" + each + "=" + HOST + ":" + ports.get(NODES + each) + ":" + ports.get(2 * NODES + each))
@@ -129,11 +129,11 @@ public final class TrainingRun {
                 "--web.listen-address=" + HOST + ":" + ports.get(node),
                 "--cluster.listen-address=" + HOST + ":" + ports.get(NODES + node),
                 "--admin.listen-address=" + HOST + ":" + ports.get(2 * NODES + node),
-                "--web.config.file=" + folder.resolve("web-" + node + ".yml"),
+                "--web.config.file=" + directory.resolve("web-" + node + ".yml"),
                 "--raft.election-timeout=5s", // with the default, a starved JVM keeps losing its leader
                 "--push.timeout=2m", // rejected pushes would train the wrong code
                 "--storage.reserve=16MiB",
-                "--storage.path=" + folder.resolve("n" + node));
+                "--storage.path=" + directory.resolve("n" + node));
     }
 
     /** They are below the ephemeral range, where any outgoing connection could take one before its node listens. */

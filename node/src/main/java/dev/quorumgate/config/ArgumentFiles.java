@@ -2,7 +2,7 @@ package dev.quorumgate.config;
 
 import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.UnicodeText;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.quorumgate.config;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.common.text.ValidationErrors;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +48,7 @@ final class ClusterFlags {
                 : Optional.empty();
     }
 
-    /** @param storage the data folder, which may have the name of this node */
+    /** @param storage the data directory, which may have the name of this node */
     NodeConfig.Cluster read(
             Path storage,
             boolean autoJoins,
@@ -81,7 +81,7 @@ final class ClusterFlags {
                 adminTls);
     }
 
-    /** Returns the admin port without reading the data folder. */
+    /** Returns the admin port without reading the data directory. */
     int adminListenPort() {
         if (values.isGiven(Flag.ADMIN_LISTEN_ADDRESS)) {
             return adminListen.port();
@@ -89,7 +89,7 @@ final class ClusterFlags {
         return members.flatMap(this::selfIn).map(Member::adminPort).orElseGet(() -> adminPort(""));
     }
 
-    /** Whether the data folder belongs to a cluster that did not begin with this list and this node. */
+    /** Whether the data directory belongs to a cluster that did not begin with this list and this node. */
     private static boolean hasOutgrown(InitialMembers list, Path storage) {
         return DataDirectory.identityIn(storage)
                 .filter(own -> own.isJoining()

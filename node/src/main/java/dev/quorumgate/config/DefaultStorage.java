@@ -1,19 +1,19 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Chooses the data folder if the operator has not. */
+/** Chooses the data directory if the operator has not. */
 final class DefaultStorage {
     /** The image and the launcher of a package set this instead of {@code --storage.path}, which would count as the operator's choice. */
     static final String VARIABLE = "QUORUMGATE_DEFAULT_STORAGE_PATH";
 
     private DefaultStorage() {}
 
-    /** The file of a Pushgateway shows where the operator has a volume. A folder that has data stays in use. */
+    /** The file of a Pushgateway shows where the operator has a volume. A directory that has data stays in use. */
     static Path of(Map<String, String> environment, Optional<Path> pushgatewayFile) {
         String given = environment.getOrDefault(VARIABLE, "").strip();
         Path usual = Path.of(given.isEmpty() ? Flag.STORAGE_PATH.defaultValue() : given);

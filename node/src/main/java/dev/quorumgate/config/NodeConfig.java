@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /**
  * The configuration of a node, created by {@link NodeConfigReader}. Each part of the program gets its own part of it.
  *
- * @param storage the data folder
- * @param pushgatewayFile the file whose groups a node with a new data folder takes over
+ * @param storage the data directory
+ * @param pushgatewayFile the file whose groups a node with a new data directory takes over
  * @param storageReserveBytes space to keep free on its disk
  * @param trashBytes room for deleted groups
  * @param backups empty if the node takes none by itself
@@ -132,9 +132,9 @@ public record NodeConfig(
     /**
      * Scheduled backups.
      *
-     * @param keep how many backups of this node stay in the folder
+     * @param keep how many backups of this node stay in the directory
      */
-    public record Backups(Path folder, Duration interval, int keep) {}
+    public record Backups(Path directory, Duration interval, int keep) {}
 
     /** PEM files for mutual TLS. */
     public record TlsFiles(Path certificate, Path key, Path caCerts) {}

@@ -301,7 +301,7 @@ public final class NodeConfigReader {
                 "a duration such as 30m, 6h or 1d, from 1s to 365d",
                 Quantities.duration(values.get(Flag.BACKUP_INTERVAL)));
         int keep = (int) number(Flag.BACKUP_KEEP, 1, 10_000);
-        return optionalPath(Flag.BACKUP_PATH).map(folder -> new NodeConfig.Backups(folder, interval, keep));
+        return optionalPath(Flag.BACKUP_PATH).map(directory -> new NodeConfig.Backups(directory, interval, keep));
     }
 
     private NodeConfig.Cluster cluster(Path storage) {
@@ -326,11 +326,11 @@ public final class NodeConfigReader {
         if (values.get(Flag.CLUSTER_TLS_DIR).isBlank()) {
             problems.add(Flag.CLUSTER_TLS_DIR, "expected a directory, got nothing; is a variable unset?");
         }
-        PemFiles folder = PemFiles.in(path(Flag.CLUSTER_TLS_DIR));
+        PemFiles directory = PemFiles.in(path(Flag.CLUSTER_TLS_DIR));
         return Optional.of(new NodeConfig.TlsFiles(
-                optionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(folder.certificate()),
-                optionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(folder.key()),
-                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(folder.caCerts())));
+                optionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(directory.certificate()),
+                optionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(directory.key()),
+                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(directory.caCerts())));
     }
 
     /** Either all three files or none. An empty value, as of an unset variable, is a mistake. */

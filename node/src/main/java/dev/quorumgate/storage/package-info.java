@@ -1,5 +1,5 @@
 /**
- * The state as bytes: in log entries, in RocksDB, in backup files and in the data folder. Each format here is a promise
+ * The state as bytes: in log entries, in RocksDB, in backup files and in the data directory. Each format here is a promise
  * to users.
  */
 @NullMarked

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -139,15 +139,15 @@ class ClusterFlagsTest {
 
     @Test
     void theFirstNodeKeepsItsNameWhenItGetsTheFlagToJoin() throws Exception {
-        try (DataDirectory folder = DataDirectory.open(storage)) {
-            folder.mark(DataDirectory.Identity.fresh("n1", "cluster", "folder", "").founding());
+        try (DataDirectory directory = DataDirectory.open(storage)) {
+            directory.mark(DataDirectory.Identity.fresh("n1", "cluster", "folder", "").founding());
         }
 
         assertThat(read(Hosts.DEBIAN, "join=host1").cluster().self()).hasToString("n1=host2:9191:9192");
     }
 
     @Test
-    void theFolderOfCertificatesSetsTheFilesThatAreNotGiven() throws Exception {
+    void theDirectoryOfCertificatesSetsTheFilesThatAreNotGiven() throws Exception {
         assertThat(read(Hosts.DNS, "tls-dir=tls tls-ca-file=all.pem").cluster().adminTls())
                 .contains(new NodeConfig.TlsFiles(Path.of("tls/tls.crt"), Path.of("tls/tls.key"), Path.of("all.pem")));
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LocalServiceTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aMachineWithoutTheServiceHasNone() {
@@ -54,7 +54,7 @@ class LocalServiceTest {
         Map<String, String> environment = new HashMap<>(variables);
         environment.put(
                 LocalService.VARIABLE,
-                Files.writeString(folder.resolve("flags"), flags.replace(' ', '\n'))
+                Files.writeString(directory.resolve("flags"), flags.replace(' ', '\n'))
                         .toString());
         return LocalService.of(environment, Machine.LOCAL).orElseThrow();
     }

@@ -60,7 +60,7 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void schedulesBackupsOnlyWithAFolder() throws InvalidConfigException {
+    void schedulesBackupsOnlyWithADirectory() throws InvalidConfigException {
         assertThat(read().backups()).isEmpty();
         assertThat(read("--backup.path=b").backups())
                 .contains(new NodeConfig.Backups(Path.of("b"), Duration.ofHours(6), 28));
@@ -412,10 +412,10 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void readsArgumentsFromFiles(@TempDir Path folder) throws Exception {
-        Path inner = Files.writeString(folder.resolve("inner"), "--log.level=warn\n");
+    void readsArgumentsFromFiles(@TempDir Path directory) throws Exception {
+        Path inner = Files.writeString(directory.resolve("inner"), "--log.level=warn\n");
         Path outer =
-                Files.writeString(folder.resolve("outer"), "# a comment\n--storage.path\n/with a blank\n\n@" + inner);
+                Files.writeString(directory.resolve("outer"), "# a comment\n--storage.path\n/with a blank\n\n@" + inner);
 
         NodeConfig config = read("@" + outer, "--log.format=json");
 
@@ -425,8 +425,8 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void refusesFilesOfArgumentsThatCannotBeRead(@TempDir Path folder) throws IOException {
-        Path endless = folder.resolve("endless");
+    void refusesFilesOfArgumentsThatCannotBeRead(@TempDir Path directory) throws IOException {
+        Path endless = directory.resolve("endless");
         Files.writeString(endless, "@" + endless);
 
         assertThatThrownBy(() -> read("@" + endless, "@/nowhere"))

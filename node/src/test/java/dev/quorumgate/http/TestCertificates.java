@@ -40,16 +40,16 @@ public final class TestCertificates {
             openssl rsa -in rsa.key -aes256 -passout pass:secret -traditional -out encrypted1.key
             """;
 
-    private static final Path FOLDER = made();
+    private static final Path DIRECTORY = made();
 
     private TestCertificates() {}
 
     public static Path certificate(String name) {
-        return FOLDER.resolve(name + ".pem");
+        return DIRECTORY.resolve(name + ".pem");
     }
 
     public static Path key(String name) {
-        return FOLDER.resolve(name + ".key");
+        return DIRECTORY.resolve(name + ".key");
     }
 
     /** The lines of {@code tls_server_config} that name a certificate and its key. */
@@ -59,15 +59,15 @@ public final class TestCertificates {
 
     private static Path made() {
         try {
-            Path folder = Files.createTempDirectory("certificates");
-            folder.toFile().deleteOnExit();
+            Path directory = Files.createTempDirectory("certificates");
+            directory.toFile().deleteOnExit();
             Process process = new ProcessBuilder(List.of("bash", "-c", SCRIPT))
-                    .directory(folder.toFile())
+                    .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.waitFor()).as(output).isZero();
-            return folder;
+            return directory;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -41,7 +41,7 @@ import dev.quorumgate.http.server.ResponseLimiter;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.javalin.Javalin;
 import io.javalin.event.HandlerMetaInfo;
 import io.javalin.http.Handler;

@@ -51,7 +51,7 @@ class ExchangeTest {
     }
 
     private static void exchange(TestRun run, Path program) throws Exception {
-        Path file = run.folder("volume").resolve("pg.data");
+        Path file = run.directory("volume").resolve("pg.data");
         NodeAddress address = NodeAddress.onLoopback();
         Gateway gateway = new Gateway(address.httpUri());
         NodeProcess old = pushgateway(run, program, file, address);
@@ -80,14 +80,14 @@ class ExchangeTest {
                 .isEqualTo(
                         times.stream().filter(line -> !line.contains("nothing")).toList());
         assertThat(file).hasBinaryContent(written);
-        assertThat(run.folder("first")).isEmptyDirectory();
-        assertThat(run.folder("second")).isEmptyDirectory();
+        assertThat(run.directory("first")).isEmptyDirectory();
+        assertThat(run.directory("second")).isEmptyDirectory();
     }
 
     @Tag("long")
     @Test
     void mergesTheFilesOfANewCluster(TestRun run) throws Exception {
-        Path volume = run.folder("volume");
+        Path volume = run.directory("volume");
         write(run, volume.resolve("n2"), "/job/both", "m 1\nold 1\n", "/job/two", "m 2\n");
         write(run, volume.resolve("n1"), "/job/both", "m 3\n", "/job/one", "m 4\n");
         TestCluster.Builder plan = run.cluster();
@@ -113,7 +113,7 @@ class ExchangeTest {
     @Tag("long")
     @Test
     void importsAFile(TestRun run) throws Exception {
-        Path file = run.folder("volume").resolve("pg.data");
+        Path file = run.directory("volume").resolve("pg.data");
         write(run, file, "/job/c", "m 1\n", "/job/a", "m 1\n", "/job/b", "m 1\n", "/job/bad", "quorumgate_x 1\n");
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.leader().gateway();
@@ -161,9 +161,9 @@ class ExchangeTest {
         return process;
     }
 
-    /** A node without {@code --storage.path}, in a working folder of its own. */
+    /** A node without {@code --storage.path}, in a working directory of its own. */
     private static NodeProcess node(TestRun run, String name, Path file, NodeAddress address) {
-        List<String> command = new ArrayList<>(List.of("env", "--chdir=" + run.folder(name)));
+        List<String> command = new ArrayList<>(List.of("env", "--chdir=" + run.directory(name)));
         command.addAll(Program.QUORUMGATE.command(run.temporary(name)));
         command.addAll(List.of(
                 "--persistence.file=" + file,

@@ -149,17 +149,17 @@ public class ImportTest {
     @Tag("long")
     @Test
     void importsWithAPasswordAndAPrivateCertificate(TestRun run) throws Exception {
-        Path folder = run.folder("web");
-        Certificates certificates = Certificates.make(folder, "pushgateway=127.0.0.1");
+        Path directory = run.directory("web");
+        Certificates certificates = Certificates.make(directory, "pushgateway=127.0.0.1");
         // With the password "secret".
-        Files.writeString(folder.resolve("web.yml"), """
+        Files.writeString(directory.resolve("web.yml"), """
                 tls_server_config: {cert_file: %s, key_file: %s}
                 basic_auth_users: {someone: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}
                 """.formatted(
                         certificates.certificate("pushgateway"), certificates.key("pushgateway")));
-        Path right = Files.writeString(folder.resolve("right"), "secret\n");
-        Path wrong = Files.writeString(folder.resolve("wrong"), "guess\n");
-        String url = "https://" + Pushgateway.launch(run, "secured", "--web.config.file=" + folder.resolve("web.yml"));
+        Path right = Files.writeString(directory.resolve("right"), "secret\n");
+        Path wrong = Files.writeString(directory.resolve("wrong"), "guess\n");
+        String url = "https://" + Pushgateway.launch(run, "secured", "--web.config.file=" + directory.resolve("web.yml"));
         String ca = "--source-ca-file=" + certificates.ca();
         Cli cli = run.cluster().nodes(1).start().cli();
 

@@ -40,11 +40,11 @@ class PushingPageTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"sh, push.sh", "python, push.py", "go, push.go", "java, Push.java", "js, push.js"})
-    void eachProgramGivesTheScrapeOfThePage(String language, String file, @TempDir Path folder) throws Exception {
+    void eachProgramGivesTheScrapeOfThePage(String language, String file, @TempDir Path directory) throws Exception {
         Shell.require(List.of("curl", "-fsS", "-X", "DELETE", node.url() + "/metrics/job/etl/instance/db-1"));
         assertThat(node.scrapePushed().text()).doesNotContain("etl_rows");
 
-        Shell.Result result = ClientTools.runSource(Files.writeString(folder.resolve(file), example(language)));
+        Shell.Result result = ClientTools.runSource(Files.writeString(directory.resolve(file), example(language)));
 
         assertThat(result.exitCode()).as(result.output()).isZero();
         assertThat(node.scrapePushed().text()).contains(example("text"));
@@ -52,14 +52,14 @@ class PushingPageTest {
 
     @ParameterizedTest(name = "exit code {0}")
     @ValueSource(ints = {0, 3})
-    void theCronJobReportsItsMetricsAndItsExitCode(int code, @TempDir Path folder) throws Exception {
+    void theCronJobReportsItsMetricsAndItsExitCode(int code, @TempDir Path directory) throws Exception {
         Path job =
-                Files.writeString(folder.resolve("backup.sh"), "#!/bin/sh\necho backup_bytes 7 >\"$1\"\nexit " + code);
+                Files.writeString(directory.resolve("backup.sh"), "#!/bin/sh\necho backup_bytes 7 >\"$1\"\nexit " + code);
         Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwx------"));
 
         Shell.Result result = Shell.run(
                 containerCommand(),
-                Map.of("PATH", folder + ":" + System.getenv("PATH"), "TMPDIR", folder.toString()),
+                Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()),
                 "");
 
         assertThat(result.exitCode()).as(result.output()).isEqualTo(code);

@@ -99,7 +99,7 @@ class SameFlagsAsPushgatewayTest {
     private static List<String> nodeFlags(TestRun run, NodeAddress node, String... more) {
         List<String> flags = new ArrayList<>(List.of(
                 "--persistence.file=",
-                "--storage.path=" + run.folder("data"),
+                "--storage.path=" + run.directory("data"),
                 "--web.listen-address=" + node.http(),
                 "--cluster.listen-address=" + node.raft(),
                 "--admin.listen-address=" + node.admin()));

@@ -63,7 +63,7 @@ class SavedTextTest {
     static void start(TestRun run) throws Exception {
         cluster = run.cluster().nodes(1).start();
         gateway = cluster.leader().gateway();
-        file = run.folder("body").resolve("body.prom");
+        file = run.directory("body").resolve("body.prom");
     }
 
     static Stream<Arguments> saved() {

@@ -93,9 +93,9 @@ class SecuredClientsTest {
 
     @BeforeAll
     static void start(TestRun run) throws Exception {
-        Path folder = run.folder("web");
-        Certificates.make(folder, "node");
-        Path config = Files.writeString(folder.resolve("web.yml"), WEB_CONFIG);
+        Path directory = run.directory("web");
+        Certificates.make(directory, "node");
+        Path config = Files.writeString(directory.resolve("web.yml"), WEB_CONFIG);
         NodeAddress address = NodeAddress.onLoopback();
         NodeProcess node = run.node(
                 "n1",
@@ -103,13 +103,13 @@ class SecuredClientsTest {
                         "--web.listen-address=" + address.http(),
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
-                        "--storage.path=" + run.folder("data"),
+                        "--storage.path=" + run.directory("data"),
                         "--web.config.file=" + config,
                         "--web.enable-admin-api"));
         node.start();
         String url = "https://" + address.http();
-        alice = ClientAccess.secured(url, folder.resolve("ca.crt"), "alice:secret");
-        mallory = ClientAccess.secured(url, folder.resolve("ca.crt"), "alice:guessed");
+        alice = ClientAccess.secured(url, directory.resolve("ca.crt"), "alice:secret");
+        mallory = ClientAccess.secured(url, directory.resolve("ca.crt"), "alice:guessed");
         Waiting.until("the node is ready", () -> curl("/-/ready").succeeded());
     }
 

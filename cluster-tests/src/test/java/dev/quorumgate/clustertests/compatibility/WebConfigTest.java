@@ -48,10 +48,10 @@ class WebConfigTest {
     @Test
     void servesOnlyAuthorizedClients(TestRun run) throws Exception {
         assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
-        Path folder = run.folder("web");
-        Certificates.make(folder, "first", "second", "client");
-        useCertificate("first", folder);
-        Path config = Files.writeString(folder.resolve("web.yml"), WEB_CONFIG);
+        Path directory = run.directory("web");
+        Certificates.make(directory, "first", "second", "client");
+        useCertificate("first", directory);
+        Path config = Files.writeString(directory.resolve("web.yml"), WEB_CONFIG);
         NodeAddress address = NodeAddress.onLoopback();
         NodeProcess node = run.node(
                 "n1",
@@ -59,16 +59,16 @@ class WebConfigTest {
                         "--web.listen-address=" + address.http(),
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
-                        "--storage.path=" + run.folder("data"),
+                        "--storage.path=" + run.directory("data"),
                         "--web.config.file=" + config));
         node.start();
         Waiting.until(
                 "the node is ready",
-                () -> curl(folder, address, "/-/ready", "-u", "alice:secret").equals("OK 200"));
+                () -> curl(directory, address, "/-/ready", "-u", "alice:secret").equals("OK 200"));
 
-        assertThat(curl(folder, address, "/metrics/job/a", "-u", "alice:secret", "--data-binary", "m 1\n"))
+        assertThat(curl(directory, address, "/metrics/job/a", "-u", "alice:secret", "--data-binary", "m 1\n"))
                 .isEqualTo(" 200");
-        assertThat(curl(folder, address, "/metrics/job/a", "-u", "alice:wrong", "--data-binary", "m 2\n"))
+        assertThat(curl(directory, address, "/metrics/job/a", "-u", "alice:wrong", "--data-binary", "m 2\n"))
                 .isEqualTo("Unauthorized\n 401");
         assertThat(Shell.run(List.of("curl", "-sk", "https://" + address.http() + "/-/ready"))
                         .succeeded())
@@ -82,11 +82,11 @@ class WebConfigTest {
                         "    scheme: https",
                         "    basic_auth: {username: alice, password: secret}",
                         "    tls_config: {ca_file: FOLDER/ca.crt, cert_file: FOLDER/client.crt, key_file: FOLDER/client.key}"
-                                .replace("FOLDER", folder.toString())));
+                                .replace("FOLDER", directory.toString())));
         prometheus.awaitGoodScrapes();
         assertThat(prometheus.value("m{job=\"a\"}")).isEqualTo(1);
 
-        useCertificate("second", folder);
+        useCertificate("second", directory);
         Waiting.until(
                 "the new certificate is shown",
                 () -> Shell.run(List.of(
@@ -95,14 +95,14 @@ class WebConfigTest {
                                 "openssl s_client -connect " + address.http() + " </dev/null 2>&1 | grep subject="))
                         .output()
                         .contains("second"));
-        assertThat(curl(folder, address, "/-/ready", "-u", "alice:secret")).isEqualTo("OK 200");
+        assertThat(curl(directory, address, "/-/ready", "-u", "alice:secret")).isEqualTo("OK 200");
 
         node.kill();
         node.start();
         Waiting.until(
                 "the node is ready again",
-                () -> curl(folder, address, "/-/ready", "-u", "alice:secret").equals("OK 200"));
-        assertThat(curl(folder, address, "/metrics?collect[]=pushed", "-g", "-u", "alice:secret"))
+                () -> curl(directory, address, "/-/ready", "-u", "alice:secret").equals("OK 200"));
+        assertThat(curl(directory, address, "/metrics?collect[]=pushed", "-g", "-u", "alice:secret"))
                 .contains("m{instance=\"\",job=\"a\"} 1\n");
         assertThat(node.log().linesOfThisLife())
                 .anyMatch(line -> line.contains("TLS is enabled.") && line.contains("http2=true"))
@@ -114,7 +114,7 @@ class WebConfigTest {
     @Test
     void aJobPingsWithTheCurlFileOfTheManualAfterAPasswordReset(TestRun run) throws Exception {
         assumeTrue(Shell.has("htpasswd"), "skipped: the program 'htpasswd' is missing");
-        Path directory = run.folder("web");
+        Path directory = run.directory("web");
         Certificates certificates = Certificates.make(directory, "tls");
         Path config = writePassword(directory, "forgotten");
         ClusterNode node = run.cluster()
@@ -154,25 +154,25 @@ class WebConfigTest {
                 """.formatted(user.replace(":", ": ")));
     }
 
-    private static void useCertificate(String name, Path folder) throws IOException {
+    private static void useCertificate(String name, Path directory) throws IOException {
         for (String kind : List.of(".crt", ".key")) {
-            Files.copy(folder.resolve(name + kind), folder.resolve("tls" + kind), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(directory.resolve(name + kind), directory.resolve("tls" + kind), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 
     /** The answer, and its status. */
-    private static String curl(Path folder, NodeAddress address, String path, String... options)
+    private static String curl(Path directory, NodeAddress address, String path, String... options)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 "curl",
                 "-s",
                 "--http2",
                 "--cacert",
-                folder.resolve("ca.crt").toString(),
+                directory.resolve("ca.crt").toString(),
                 "--cert",
-                folder.resolve("client.crt").toString(),
+                directory.resolve("client.crt").toString(),
                 "--key",
-                folder.resolve("client.key").toString(),
+                directory.resolve("client.key").toString(),
                 "-w",
                 " %{http_code}"));
         command.addAll(Arrays.asList(options));

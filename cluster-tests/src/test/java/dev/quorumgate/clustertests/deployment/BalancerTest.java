@@ -81,7 +81,7 @@ class BalancerTest {
                         "single",
                         List.of(
                                 "--web.listen-address=" + address,
-                                "--storage.path=" + run.folder("single"),
+                                "--storage.path=" + run.directory("single"),
                                 "--cluster.listen-address=127.0.0.1:" + FreePorts.take(),
                                 "--admin.listen-address=127.0.0.1:" + FreePorts.take()))
                 .start();
@@ -286,12 +286,12 @@ class BalancerTest {
     @Test
     void bothVerifyTheAuthorityAndTheNameOfANode(TestRun run) throws Exception {
         assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
-        Path folder = run.folder("tls");
+        Path directory = run.directory("tls");
         NodeAddress address = NodeAddress.onLoopback();
         String grpc = "127.0.0.1:" + FreePorts.take();
-        startNodeWithTls(run, folder, address, grpc);
+        startNodeWithTls(run, directory, address, grpc);
         List<String> nodes = List.of(address.http(), address.http(), address.http());
-        Path client = folder.resolve("clients/balancer");
+        Path client = directory.resolve("clients/balancer");
         record Setting(String title, String ca, String name, boolean hasCertificate, boolean works) {}
 
         for (Setting setting : List.of(
@@ -300,7 +300,7 @@ class BalancerTest {
                 new Setting("wrong-authority", "clients", "quorumgate", true, false),
                 new Setting("wrong-name", "nodes", "host2", true, false),
                 new Setting("no-certificate", "nodes", "quorumgate", false, false))) {
-            Path ca = folder.resolve(setting.ca()).resolve("ca.crt");
+            Path ca = directory.resolve(setting.ca()).resolve("ca.crt");
             List<String> variables = new ArrayList<>(List.of("NODES_CA=" + ca, "QUORUMGATE_GRPC_1=" + grpc));
             if (!setting.name().equals("quorumgate")) {
                 variables.add("NODES_NAME=" + setting.name());
@@ -345,13 +345,13 @@ class BalancerTest {
         }
     }
 
-    private static void startNodeWithTls(TestRun run, Path folder, NodeAddress address, String grpc) throws Exception {
+    private static void startNodeWithTls(TestRun run, Path directory, NodeAddress address, String grpc) throws Exception {
         Cli cli = Cli.of(run, List.of(address.admin()));
-        cli.require("tls", "init", "--dir=" + folder.resolve("nodes"));
-        cli.require("tls", "node", "host1", "--dir=" + folder.resolve("nodes"));
-        cli.require("tls", "init", "--dir=" + folder.resolve("clients"));
-        cli.require("tls", "operator", "balancer", "--dir=" + folder.resolve("clients"));
-        Path config = Files.writeString(folder.resolve("web.yml"), """
+        cli.require("tls", "init", "--dir=" + directory.resolve("nodes"));
+        cli.require("tls", "node", "host1", "--dir=" + directory.resolve("nodes"));
+        cli.require("tls", "init", "--dir=" + directory.resolve("clients"));
+        cli.require("tls", "operator", "balancer", "--dir=" + directory.resolve("clients"));
+        Path config = Files.writeString(directory.resolve("web.yml"), """
                 tls_server_config:
                   cert_file: nodes/host1/tls.crt
                   key_file: nodes/host1/tls.key
@@ -367,7 +367,7 @@ class BalancerTest {
                         "--admin.listen-address=" + address.admin(),
                         "--cluster.initial-members=" + address.member("n1"), // the balancers avoid a single node
                         "--otlp.grpc-listen-address=" + grpc,
-                        "--storage.path=" + run.folder("data"),
+                        "--storage.path=" + run.directory("data"),
                         "--web.config.file=" + config));
         node.start();
         node.log().awaitSaying("is ready");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Goal: {@code scripts/cluster} passes flags to its nodes, as for a trial behind a load balancer with a password.
  *
- * <p>Method: the test runs the trial in one shell on a separate host, where all ports are free. The folder has a space in its name, and the
+ * <p>Method: the test runs the trial in one shell on a separate host, where all ports are free. The directory has a space in its name, and the
  * trial without a password is still running.
  */
 @ClusterTest
@@ -40,7 +40,7 @@ class BalancerTrialTest {
         }
         Build.publishNodeJar();
         LonelyHost host = LonelyHost.create(run);
-        Path checkout = run.folder("a checkout");
+        Path checkout = run.directory("a checkout");
         for (String name : List.of("scripts", "docker")) {
             Files.createSymbolicLink(checkout.resolve(name), Build.root().resolve(name));
         }

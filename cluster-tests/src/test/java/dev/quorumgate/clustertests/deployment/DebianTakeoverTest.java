@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Goal: a new node of the Debian package gets the complete file of Debian's Pushgateway, or the log says why it does not.
  *
- * <p>Method: the script that runs before each start, on a folder in the place of the root. {@code scripts/try-deb} uses the real packages.
+ * <p>Method: the script that runs before each start, on a directory in the place of the root. {@code scripts/try-deb} uses the real packages.
  */
 @EnabledOnOs(OS.LINUX)
 class DebianTakeoverTest {
@@ -66,7 +66,7 @@ class DebianTakeoverTest {
     }
 
     @Test
-    void aUsedFolderGetsTheFileOnlyAfterAnInterruptedTakeover() throws Exception {
+    void aUsedDirectoryGetsTheFileOnlyAfterAnInterruptedTakeover() throws Exception {
         write("/var/lib/quorumgate/identity", "");
         assertThat(run(0)).isEmpty();
 

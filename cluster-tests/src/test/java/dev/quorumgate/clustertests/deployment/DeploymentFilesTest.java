@@ -98,11 +98,11 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void systemdAcceptsTheUnitAsWellSandboxed(@TempDir Path folder) throws Exception {
+    void systemdAcceptsTheUnitAsWellSandboxed(@TempDir Path directory) throws Exception {
         assumeTrue(Shell.has("systemd-analyze"), "skipped: the program 'systemd-analyze' (Debian: systemd) is missing");
         // It wants to see the program, too.
         Path unit = Files.writeString(
-                folder.resolve("quorumgate.service"),
+                directory.resolve("quorumgate.service"),
                 Files.readString(DOCKER.resolve("systemd/quorumgate.service"))
                         .replace("/opt/quorumgate/bin/quorumgate", Build.root() + "/scripts/launcher"));
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +94,7 @@ class DocumentsTest {
         Set<List<String>> commands = new LinkedHashSet<>();
         for (Path document : documents()) {
             if (Stream.of("docker", "docs")
-                    .anyMatch(folder -> document.startsWith(Build.root().resolve(folder)))) {
+                    .anyMatch(directory -> document.startsWith(Build.root().resolve(directory)))) {
                 COMMAND.matcher(Files.readString(document).replace("\\\n", " "))
                         .results()
                         .map(command -> words(command.group(1)))
@@ -190,11 +190,11 @@ class DocumentsTest {
     }
 
     private static List<Path> documents() throws IOException {
-        return Folders.filesBelow(Build.root()).stream()
+        return Directories.filesBelow(Build.root()).stream()
                 .filter(file -> file.toString().endsWith(".md"))
                 .filter(file -> {
                     String path = "/" + Build.root().relativize(file);
-                    return NOT_OURS.stream().noneMatch(folder -> path.contains("/" + folder + "/"));
+                    return NOT_OURS.stream().noneMatch(directory -> path.contains("/" + directory + "/"));
                 })
                 .toList();
     }

@@ -26,7 +26,7 @@ final class ImitatedMac {
 
     private ImitatedMac() {}
 
-    /** Puts the programs into a folder, and returns the variables that make a script use them. */
+    /** Puts the programs into a directory, and returns the variables that make a script use them. */
     static Map<String, String> environment(Path bin) throws IOException, InterruptedException {
         Shell.require(List.of("bash", "-c", "ln -sf $(type -P " + PROGRAMS + ") \"$0\"", bin.toString()));
         for (Map.Entry<String, String> each : DIFFERENCES.entrySet()) {

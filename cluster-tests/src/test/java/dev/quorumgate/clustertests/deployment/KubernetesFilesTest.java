@@ -60,10 +60,10 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void theManifestIsValid(@TempDir Path folder) throws Exception {
+    void theManifestIsValid(@TempDir Path directory) throws Exception {
         Manifest manifest = Manifest.parse(Files.readString(MANIFEST));
 
-        requireSound(manifest, folder);
+        requireSound(manifest, directory);
 
         JsonObject container = container(manifest.workload("quorumgate"));
         container.add("readynessProbe", container.remove("readinessProbe"));
@@ -209,11 +209,11 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void aReleaseHasItsOwnJobTheAlertsAndTheDashboard(@TempDir Path folder) throws Exception {
+    void aReleaseHasItsOwnJobTheAlertsAndTheDashboard(@TempDir Path directory) throws Exception {
         Manifest manifest = Manifest.parse(example("scrape"));
         JsonObject rule = manifest.of("PrometheusRule").get(0);
         Path rules =
-                Files.writeString(folder.resolve("rules.yml"), at(rule, "spec").toString());
+                Files.writeString(directory.resolve("rules.yml"), at(rule, "spec").toString());
 
         assertThat(manifest.of("ServiceMonitor").toString()).contains("quorumgate/staging/quorumgate");
         assertThat(at(rule, "metadata", "labels").keySet()).contains("release");
@@ -225,7 +225,7 @@ class KubernetesFilesTest {
 
     private static String example(String name) throws Exception {
         return Chart.template(List.of(
-                        "--namespace=staging", "--values=" + Chart.FOLDER.resolve("examples/" + name + ".yaml")))
+                        "--namespace=staging", "--values=" + Chart.DIRECTORY.resolve("examples/" + name + ".yaml")))
                 .output();
     }
 
@@ -234,7 +234,7 @@ class KubernetesFilesTest {
                 List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
                 List.of("--set=replicaCount=5,founded=true"),
                 List.of("--set=balancer.kind=Deployment,ingress.enabled=true,serviceAccount.create=true")));
-        try (Stream<Path> examples = Files.list(Chart.FOLDER.resolve("examples"))) {
+        try (Stream<Path> examples = Files.list(Chart.DIRECTORY.resolve("examples"))) {
             examples.sorted().forEach(example -> charts.add(List.of("--values=" + example)));
         }
         return charts.stream();
@@ -242,13 +242,13 @@ class KubernetesFilesTest {
 
     @ParameterizedTest
     @MethodSource("charts")
-    void theChartIsValid(List<String> options, @TempDir Path folder) throws Exception {
+    void theChartIsValid(List<String> options, @TempDir Path directory) throws Exception {
         Shell.Result linted = Chart.lint(options);
         Shell.Result rendered = Chart.template(options);
 
         assertThat(linted.exitCode()).as(linted.output()).isZero();
         assertThat(rendered.exitCode()).as(rendered.output()).isZero();
-        requireSound(Manifest.parse(rendered.output()), folder);
+        requireSound(Manifest.parse(rendered.output()), directory);
     }
 
     @ParameterizedTest
@@ -274,14 +274,14 @@ class KubernetesFilesTest {
         assertThat(rendered.output()).contains(message);
     }
 
-    private static void requireSound(Manifest manifest, Path folder) throws Exception {
+    private static void requireSound(Manifest manifest, Path directory) throws Exception {
         manifest.validate();
         requireThatProbesRestartOnlyBrokenProcessesAndSoon(manifest);
         requireThatSelectorsFindPods(manifest);
         requireThatNodesFindEachOther(manifest);
         requireThatTheBalancerFindsNodes(manifest);
         requireThatGrpcReachesEachNode(manifest);
-        requireThatHaProxyUnderstands(manifest, folder);
+        requireThatHaProxyUnderstands(manifest, directory);
         for (JsonObject monitor : manifest.of("ServiceMonitor")) {
             assertThat(manifest.of("Service"))
                     .as(name(monitor))
@@ -405,17 +405,17 @@ class KubernetesFilesTest {
         return JsonParser.parseString(text).getAsJsonObject();
     }
 
-    private static void requireThatHaProxyUnderstands(Manifest manifest, Path folder) throws Exception {
+    private static void requireThatHaProxyUnderstands(Manifest manifest, Path directory) throws Exception {
         assumeTrue(Shell.has("haproxy"), "skipped: the program 'haproxy' is missing");
         Path file = Files.writeString(
-                folder.resolve("haproxy.cfg"),
+                directory.resolve("haproxy.cfg"),
                 configuration(manifest, "quorumgate-balancer").getOrDefault("haproxy.cfg", ""));
         Map<String, String> environment = new HashMap<>(environment(manifest.workload("quorumgate-balancer")));
         // These names cannot be resolved here.
         environment.replaceAll((variable, value) -> value.replaceFirst("^quorumgate-.*:", "127.0.0.1:"));
         assertThat(environment).as("for Prometheus").containsEntry("BALANCER_METRICS", ":8405");
         if (environment.containsKey("BALANCER_CERTIFICATE")) {
-            Certificates certificates = Certificates.make(folder, "tls=quorumgate");
+            Certificates certificates = Certificates.make(directory, "tls=quorumgate");
             environment.put(
                     "BALANCER_CERTIFICATE", certificates.certificate("tls").toString());
         }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the data of a node outlives the folder of the package that started it, and the options of its JVM suit the machine and
+ * Goal: the data of a node outlives the directory of the package that started it, and the options of its JVM suit the machine and
  * those of the user.
  *
  * <p>Method: {@code scripts/launcher} as {@code bin/quorumgate} of a package, with a script in place of Java that prints the
@@ -42,8 +42,8 @@ class LauncherTest {
     private Path home;
 
     @BeforeEach
-    void unpack(@TempDir Path folder) throws IOException {
-        parent = folder.toRealPath();
+    void unpack(@TempDir Path directory) throws IOException {
+        parent = directory.toRealPath();
         home = Files.createDirectories(parent.resolve("quorumgate-0.1.0"));
         Files.createDirectories(home.resolve("bin"));
         Files.copy(Build.root().resolve("scripts/launcher"), home.resolve("bin/quorumgate"));
@@ -424,17 +424,17 @@ class LauncherTest {
         return run(forEnv, parent, argument);
     }
 
-    private String run(Path folder, String... arguments) throws Exception {
-        return run(List.of(), folder, arguments);
+    private String run(Path directory, String... arguments) throws Exception {
+        return run(List.of(), directory, arguments);
     }
 
-    private String run(List<String> forEnv, Path folder, String... arguments) throws Exception {
+    private String run(List<String> forEnv, Path directory, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "-u",
                 "QUORUMGATE_STORAGE_PATH",
                 "-C",
-                folder.toString(),
+                directory.toString(),
                 "JAVA_HOME=" + parent.resolve("java")));
         command.addAll(forEnv);
         command.addAll(List.of("bash", home.resolve("bin/quorumgate").toString()));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Goal: dpkg starts, restarts and stops the node when it should, never fails for it, and leaves the data where it is.
  *
- * <p>Method: the scripts of the Debian package as dpkg calls them, on a folder in the place of the root, with programs that only write down how
+ * <p>Method: the scripts of the Debian package as dpkg calls them, on a directory in the place of the root, with programs that only write down how
  * they were called.
  */
 @EnabledOnOs(OS.LINUX)
@@ -32,10 +32,10 @@ class MaintainerScriptsTest {
     private Path calls;
 
     @BeforeEach
-    void pretend(@TempDir Path folder) throws IOException {
-        root = Files.createDirectory(folder.resolve("root"));
-        programs = Files.createDirectory(folder.resolve("programs"));
-        calls = folder.resolve("calls");
+    void pretend(@TempDir Path directory) throws IOException {
+        root = Files.createDirectory(directory.resolve("root"));
+        programs = Files.createDirectory(directory.resolve("programs"));
+        calls = directory.resolve("calls");
         for (String program : PROGRAMS) {
             program(program, "");
         }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
@@ -36,7 +36,7 @@ class PackageTest {
     @Test
     void beginsWithABuildInAFreshClone(TestRun run) throws Exception {
         assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
-        Path scripts = Files.createDirectories(run.folder("clone").resolve("scripts"));
+        Path scripts = Files.createDirectories(run.directory("clone").resolve("scripts"));
         Files.copy(Build.root().resolve("scripts/package"), scripts.resolve("package"));
         Path build = Files.writeString(scripts.resolve("quorumgate"), "#!/bin/sh\necho \"asked to $1\"; exit 1\n");
         Files.setPosixFilePermissions(build, PosixFilePermissions.fromString("rwx------"));
@@ -51,8 +51,8 @@ class PackageTest {
     void eachLibraryNeedsALicenseText(TestRun run) throws Exception {
         assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
         String collect = Build.root().resolve("docker/package/collect-licences").toString();
-        Path texts = run.folder("texts");
-        Path unknown = run.folder("unknown");
+        Path texts = run.directory("texts");
+        Path unknown = run.directory("unknown");
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(unknown.resolve("new-1.0.jar")))) {
             jar.putNextEntry(new ZipEntry("org/example/License.class"));
         }
@@ -60,7 +60,7 @@ class PackageTest {
         Shell.require(List.of(collect, Build.root() + "/node/target/lib", texts.toString()));
         Shell.Result rejected = Shell.run(List.of(collect, unknown.toString(), texts.toString()));
 
-        assertThat(Folders.filesBelow(texts))
+        assertThat(Directories.filesBelow(texts))
                 .map(file -> file.getFileName().toString())
                 .contains("logback.txt", "EPL-2.0.txt", "re2j.txt", "zstd.txt", "leveldb.txt", "LICENSE.boringssl.txt");
         assertThat(rejected.exitCode()).isOne();
@@ -73,7 +73,7 @@ class PackageTest {
         assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
         assumeTrue(Shell.has("dpkg-deb"), "skipped: the program 'dpkg-deb' is missing");
         Build.publishNodeJar();
-        Path folder = run.folder("package");
+        Path directory = run.directory("package");
         String packages = Shell.require(List.of(
                 Build.root().resolve("scripts/package").toString(),
                 "--deb",
@@ -81,15 +81,15 @@ class PackageTest {
                 "--platform",
                 "linux-aarch64",
                 "--output",
-                folder.toString()));
+                directory.toString()));
         String debian =
-                folder.resolve("quorumgate_" + Build.version() + "_arm64.deb").toString();
-        Path unpacked = run.folder("unpacked");
-        Path installed = run.folder("installed");
+                directory.resolve("quorumgate_" + Build.version() + "_arm64.deb").toString();
+        Path unpacked = run.directory("unpacked");
+        Path installed = run.directory("installed");
         Shell.require(List.of(
                 "tar",
                 "-xzf",
-                folder.resolve("quorumgate-" + Build.version() + "-linux-aarch64.tar.gz")
+                directory.resolve("quorumgate-" + Build.version() + "-linux-aarch64.tar.gz")
                         .toString(),
                 "-C",
                 unpacked.toString()));
@@ -97,7 +97,7 @@ class PackageTest {
 
         assertThat(packages).contains(debian);
         for (Path each : List.of(unpacked, installed)) {
-            List<Path> documents = Folders.filesBelow(each).stream()
+            List<Path> documents = Directories.filesBelow(each).stream()
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
             assertThat(documents).hasSizeGreaterThan(10);
@@ -145,46 +145,46 @@ class PackageTest {
         assumeTrue(System.getProperty("os.arch").equals("amd64"), "skipped: not on x86-64");
         Build.publishNodeJar();
         String script = Build.root().resolve("scripts/package").toString();
-        Path folder = run.folder("package");
+        Path directory = run.directory("package");
 
-        Shell.Result tried = Shell.run(List.of(script, "--deb", "--without-java", "--output", folder.toString()));
+        Shell.Result tried = Shell.run(List.of(script, "--deb", "--without-java", "--output", directory.toString()));
         Shell.Result again = Shell.run(List.of(
                 script,
                 "--deb",
                 "--without-java",
                 "--unchecked",
                 "--output",
-                run.folder("again").toString()));
+                run.directory("again").toString()));
 
         assertThat(tried.exitCode()).as(tried.output()).isZero();
         assertThat(tried.output()).contains("unpacked elsewhere, pushed to, scraped and stopped");
         assertThat(again.exitCode()).as(again.output()).isZero();
         String name = "quorumgate-" + Build.version() + "-linux-x86_64";
-        Path archive = folder.resolve(name + ".tar.gz");
-        assertThat(archive).hasSameBinaryContentAs(run.folder("again").resolve(name + ".tar.gz"));
+        Path archive = directory.resolve(name + ".tar.gz");
+        assertThat(archive).hasSameBinaryContentAs(run.directory("again").resolve(name + ".tar.gz"));
         String debian = "quorumgate_" + Build.version() + "_amd64.deb";
-        assertThat(folder.resolve(debian))
-                .hasSameBinaryContentAs(run.folder("again").resolve(debian));
-        Shell.require(List.of("tar", "-xzf", archive.toString(), "-C", folder.toString()));
-        assertThat(folder.resolve(name).resolve("licences/THIRD-PARTY.txt"))
+        assertThat(directory.resolve(debian))
+                .hasSameBinaryContentAs(run.directory("again").resolve(debian));
+        Shell.require(List.of("tar", "-xzf", archive.toString(), "-C", directory.toString()));
+        assertThat(directory.resolve(name).resolve("licences/THIRD-PARTY.txt"))
                 .content()
                 .contains("ratis-server", "rocksdbjni");
         for (String file : List.of("README.md", "docs/operating.md", "docker/systemd/quorumgate.service")) {
-            assertThat(folder.resolve(name).resolve(file)).isNotEmptyFile();
+            assertThat(directory.resolve(name).resolve(file)).isNotEmptyFile();
         }
         // What its parts name is there, too.
         Shell.require(List.of(
                 ClientTools.peer("promtool").toString(),
                 "check",
                 "config",
-                folder.resolve(name).resolve("docker/prometheus.yml").toString()));
+                directory.resolve(name).resolve("docker/prometheus.yml").toString()));
         String rocksdb = Shell.require(List.of(
-                "bash", "-c", "unzip -Z1 " + folder.resolve(name) + "/lib/rocksdbjni-*.jar | grep librocksdbjni"));
+                "bash", "-c", "unzip -Z1 " + directory.resolve(name) + "/lib/rocksdbjni-*.jar | grep librocksdbjni"));
         assertThat(rocksdb.lines()).containsExactly("librocksdbjni-linux64.so");
         assertThat(Shell.require(List.of(
                                 "bash",
                                 "-c",
-                                "for jar in " + folder.resolve(name)
+                                "for jar in " + directory.resolve(name)
                                         + "/lib/*.jar; do unzip -Z1 $jar; done | grep -iE '"
                                         + "\\.(so|dll|dylib|jnilib)$'"))
                         .lines())

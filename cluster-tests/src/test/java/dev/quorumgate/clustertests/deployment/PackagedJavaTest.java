@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the trained cache of a package works in another folder and on an older processor. A node whose JVM rejects it still runs, and
+ * Goal: the trained cache of a package works in another directory and on an older processor. A node whose JVM rejects it still runs, and
  * {@code doctor} says so. The bundled JRE runs the agents that a system JRE runs.
  *
  * <p>Method: one package, built with the newest JDK of the machine. QEMU imitates a processor without AVX.
@@ -74,7 +74,7 @@ class PackagedJavaTest {
     @Test
     void theCachesWorkOnAnOlderProcessor(TestRun run) throws Exception {
         assumeTrue(Shell.has("qemu-x86_64"), "skipped: the program 'qemu-x86_64' is missing");
-        Path emulated = run.folder("emulated");
+        Path emulated = run.directory("emulated");
         Files.copy(home.resolve("jre/release"), emulated.resolve("release"));
         ImitatedMac.program(
                 emulated.resolve("bin/java"),
@@ -117,7 +117,7 @@ class PackagedJavaTest {
 
     @Test
     void doctorWarnsOfStaleTimeZoneData(TestRun run) throws Exception {
-        Path zones = run.folder("zoneinfo");
+        Path zones = run.directory("zoneinfo");
         Files.writeString(zones.resolve("tzdata.zi"), "# version 2999a\n");
         TestCluster cluster = start(run, "TZDIR=" + zones);
 
@@ -130,7 +130,7 @@ class PackagedJavaTest {
     @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
     void runsTheJmxExporter(String cache, TestRun run) throws Exception {
         String address = "127.0.0.1:" + FreePorts.take();
-        Path config = Files.writeString(run.folder("jmx").resolve("config.yaml"), "rules: [{pattern: '.*'}]\n");
+        Path config = Files.writeString(run.directory("jmx").resolve("config.yaml"), "rules: [{pattern: '.*'}]\n");
 
         start(run, cache, OPTIONS + "-javaagent:" + Build.target() + "/jmx-exporter.jar=" + address + ":" + config);
 
@@ -141,7 +141,7 @@ class PackagedJavaTest {
     @ParameterizedTest
     @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
     void writesAFlightRecordingAtItsStop(String cache, TestRun run) throws Exception {
-        Path recording = run.folder("jfr").resolve("node.jfr");
+        Path recording = run.directory("jfr").resolve("node.jfr");
         ClusterNode node = start(run, cache, OPTIONS + "-XX:StartFlightRecording=filename=" + recording)
                 .node("n1");
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.xerial.snappy.SnappyFramedOutputStream;
 
 /**
- * Goal: the program starts on macOS, from a clone made on Windows, and with folders that are mounted noexec. Where it cannot start, it names
+ * Goal: the program starts on macOS, from a clone made on Windows, and with directories that are mounted noexec. Where it cannot start, it names
  * the cause.
  *
  * <p>Method: the mounts and Git are real. macOS is an {@link ImitatedMac}, and a variable makes RocksDB assume musl.
@@ -61,8 +61,8 @@ class PlatformsTest {
     @Test
     void twoCommandsOnMacOsBuildOnceAndFindJava(TestRun run) throws Exception {
         assumeTrue(Shell.has("perl"), "skipped: the program 'perl' is missing");
-        Path home = run.folder("a home");
-        Path bin = run.folder("bin");
+        Path home = run.directory("a home");
+        Path bin = run.directory("bin");
         Path jdk = home.resolve("Library/Java/JavaVirtualMachines/a.jdk/Contents/Home");
         ImitatedMac.program(
                 jdk.resolve("bin/java"),
@@ -89,14 +89,14 @@ class PlatformsTest {
     @Test
     void aClusterRunsOnMacOs(TestRun run) throws Exception {
         LonelyHost host = host(run);
-        Map<String, String> environment = new HashMap<>(ImitatedMac.environment(run.folder("bin")));
+        Map<String, String> environment = new HashMap<>(ImitatedMac.environment(run.directory("bin")));
         environment.putAll(Map.of(
                 "ROOT",
                 ROOT,
                 "JAVA_HOME",
                 System.getProperty("java.home"),
                 "QUORUMGATE_CLUSTER",
-                run.folder("a trial") + "/new/cluster"));
+                run.directory("a trial") + "/new/cluster"));
 
         Shell.Result result = host.shell("""
                 set -e; cd "$ROOT"
@@ -118,7 +118,7 @@ class PlatformsTest {
     void aCloneWithAutocrlfHasTheSameBytes(TestRun run) throws Exception {
         assumeTrue(Shell.has("git"), "skipped: the program 'git' is missing");
 
-        assertThat(shell(run.folder("git"), Map.of(), """
+        assertThat(shell(run.directory("git"), Map.of(), """
                 mkdir -p origin/node/src/test/resources
                 cp -R "$ROOT"/{.gitattributes,scripts,docs/images} origin
                 printf 'a\\r\\nb\\n' >origin/node/src/test/resources/fixture
@@ -131,19 +131,19 @@ class PlatformsTest {
 
     @Tag("long")
     @Test
-    void aCheckoutServesWithNoexecFolders(TestRun run) throws Exception {
-        assertServesWithNoexecFolders(run, host(run), ROOT + "/scripts/quorumgate");
+    void aCheckoutServesWithNoexecDirectories(TestRun run) throws Exception {
+        assertServesWithNoexecDirectories(run, host(run), ROOT + "/scripts/quorumgate");
     }
 
     @Tag("long")
     @Test
-    void aPackageServesWithNoexecFoldersAndNamesTheCauseIfItCannotStart(TestRun run) throws Exception {
+    void aPackageServesWithNoexecDirectoriesAndNamesTheCauseIfItCannotStart(TestRun run) throws Exception {
         LonelyHost host = host(run);
-        Path home = run.folder("a package");
+        Path home = run.directory("a package");
         shell(home, Map.of(), "tar --strip-components=1 -xzf \"$(\"$ROOT/scripts/package\" --unchecked --output .)\"");
         String program = home + "/bin/quorumgate";
 
-        assertServesWithNoexecFolders(run, host, program);
+        assertServesWithNoexecDirectories(run, host, program);
         Shell.Result musl = Shell.run(withNoexec(run, host, program), Map.of("ROCKSDB_MUSL_LIBC", "true"), "");
         Files.move(home.resolve("native"), home.resolve("elsewhere"));
         Shell.Result withoutLibraries = Shell.run(withNoexec(run, host, program));
@@ -153,8 +153,8 @@ class PlatformsTest {
         assertThat(List.of(musl.exitCode(), withoutLibraries.exitCode())).containsOnly(1);
     }
 
-    private static void assertServesWithNoexecFolders(TestRun run, LonelyHost host, String program) throws Exception {
-        Path body = run.folder("push").resolve("body");
+    private static void assertServesWithNoexecDirectories(TestRun run, LonelyHost host, String program) throws Exception {
+        Path body = run.directory("push").resolve("body");
         try (OutputStream out = new SnappyFramedOutputStream(Files.newOutputStream(body))) {
             // A short text would be stored without compression.
             out.write(("# a comment\n".repeat(100) + "m 1\n").getBytes(StandardCharsets.UTF_8));
@@ -186,7 +186,7 @@ class PlatformsTest {
                 QUORUMGATE_JAVA_OPTS=-Djava.io.tmpdir=. exec "$0" serve
                 """,
                 program,
-                run.folder("mount").toString()));
+                run.directory("mount").toString()));
         return command;
     }
 
@@ -197,9 +197,9 @@ class PlatformsTest {
         return host;
     }
 
-    private static String shell(Path folder, Map<String, String> environment, String commands) throws Exception {
+    private static String shell(Path directory, Map<String, String> environment, String commands) throws Exception {
         Shell.Result result = Shell.run(
-                List.of("bash", "-c", "set -e; cd \"$0\"; ROOT=$1\n" + commands, folder.toString(), ROOT),
+                List.of("bash", "-c", "set -e; cd \"$0\"; ROOT=$1\n" + commands, directory.toString(), ROOT),
                 environment,
                 "");
         assertThat(result.exitCode()).as(result.output()).isZero();

@@ -100,8 +100,8 @@ class ReleaseTest {
     }
 
     private void addImage(String architecture) throws Exception {
-        Path folder = Files.createDirectories(root.resolve("target/release"));
-        Files.createFile(folder.resolve("quorumgate-98.7.6-image-" + architecture + ".tar.gz"));
+        Path directory = Files.createDirectories(root.resolve("target/release"));
+        Files.createFile(directory.resolve("quorumgate-98.7.6-image-" + architecture + ".tar.gz"));
     }
 
     private String run(int exitCode, String line) throws Exception {

@@ -74,9 +74,9 @@ class ScriptsTest {
     /** Starts, uses and stops a node as the README does, and returns its log. */
     private static List<String> serve(TestRun run, String variable) throws Exception {
         LonelyHost host = LonelyHost.create(run);
-        Path folder = run.folder("empty");
+        Path directory = run.directory("empty");
         List<String> command = new ArrayList<>(host.commandPrefix());
-        command.addAll(List.of("env", "-C", folder.toString(), variable, script("quorumgate")));
+        command.addAll(List.of("env", "-C", directory.toString(), variable, script("quorumgate")));
         NodeProcess node = run.process("quorumgate", command);
         node.start();
 
@@ -85,7 +85,7 @@ class ScriptsTest {
 
         assertThat(host.shell(SCRAPE.formatted(9091), Map.of()).output().lines())
                 .contains(SAMPLE);
-        assertThat(Shell.run(List.of("find", folder.resolve("data").toString(), "-perm", "/077"))
+        assertThat(Shell.run(List.of("find", directory.resolve("data").toString(), "-perm", "/077"))
                         .output())
                 .as("files that other users may open")
                 .isEmpty();
@@ -131,7 +131,7 @@ class ScriptsTest {
                         "--web.listen-address=" + address.http(),
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
-                        "--storage.path=" + run.folder("data")));
+                        "--storage.path=" + run.directory("data")));
         node.start();
         node.log().awaitSaying("is ready");
         node.log().awaitSaying("Using Parallel");
@@ -162,7 +162,7 @@ class ScriptsTest {
                         "--web.systemd-socket",
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
-                        "--storage.path=" + run.folder("data")));
+                        "--storage.path=" + run.directory("data")));
         node.start();
 
         node.log().awaitSaying("is ready");
@@ -180,7 +180,7 @@ class ScriptsTest {
     void aClusterLosesANodeAndGetsItBack(TestRun run) throws Exception {
         LonelyHost host = LonelyHost.create(run);
         Map<String, String> environment =
-                Map.of("QUORUMGATE_CLUSTER", run.folder("cluster").toString(), "QUORUMGATE_JAVA_OPTS", "-Xmx256m");
+                Map.of("QUORUMGATE_CLUSTER", run.directory("cluster").toString(), "QUORUMGATE_JAVA_OPTS", "-Xmx256m");
         run.atEnd(() -> host.shell(script("cluster") + " down", environment));
 
         Shell.Result up = host.shell(script("cluster") + " up --nodes 3 -- --push.timeout=20s", environment);

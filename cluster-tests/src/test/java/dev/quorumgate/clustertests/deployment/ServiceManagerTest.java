@@ -38,11 +38,11 @@ class ServiceManagerTest {
         assumeTrue(Shell.has("systemd-notify"), "skipped: the program 'systemd-notify' (Debian: systemd) is missing");
         assumeTrue(Shell.has("python3"), "skipped: the program 'python3' is missing");
         // Longer paths than about 100 letters do not fit a socket's address.
-        Path folder = Files.createTempDirectory("notify");
-        Path socket = folder.resolve("socket");
+        Path directory = Files.createTempDirectory("notify");
+        Path socket = directory.resolve("socket");
         run.atEnd(() -> {
             Files.deleteIfExists(socket);
-            Files.delete(folder);
+            Files.delete(directory);
         });
         NodeProcess listener = run.process("listener", List.of("python3", "-c", LISTEN, socket.toString()));
         listener.start();

@@ -33,7 +33,7 @@ class ShardingTest {
 
     @Test
     void jobsAreRoutedScrapedAndMoved(TestRun run) throws Exception {
-        Certificates tls = Certificates.make(run.folder("tls"), "gateway");
+        Certificates tls = Certificates.make(run.directory("tls"), "gateway");
         TestCluster.Builder plan = run.cluster().flags("--web.trusted-proxies=127.0.0.1");
         ClusterNode builds = plan.startSingle("builds");
         ClusterNode others = plan.startSingle("others");
@@ -56,7 +56,7 @@ class ShardingTest {
                 .doesNotContain("etl");
         assertThat(others.gateway().get("/api/v2/jobs").text()).contains("etl").doesNotContain("build-app", "test-app");
         Path configuration = Files.writeString(
-                run.folder("prometheus").resolve("prometheus.yml"),
+                run.directory("prometheus").resolve("prometheus.yml"),
                 between(guide, "```yaml\n", "```").replace(": 1m", ": 2s")
                         + "    scheme: https\n    tls_config: {ca_file: " + tls.ca() + "}\n");
         Prometheus prometheus = Prometheus.start(
@@ -83,7 +83,7 @@ class ShardingTest {
     }
 
     private static String startRouter(TestRun run, String guide, Certificates tls) throws Exception {
-        Path directory = run.folder("router");
+        Path directory = run.directory("router");
         Files.copy(tls.ca(), directory.resolve("gateway-ca.crt"));
         Files.writeString(
                 directory.resolve("gateway.pem"),

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class BlockedLogTest {
     @Test
     void aNodeServesAndStopsWhileItsLogIsBlocked(TestRun run) throws Exception {
-        String pipe = run.folder("log").resolve("pipe").toString();
+        String pipe = run.directory("log").resolve("pipe").toString();
         Shell.require(List.of("mkfifo", pipe));
         ClusterNode node = run.cluster()
                 .nodes(1)

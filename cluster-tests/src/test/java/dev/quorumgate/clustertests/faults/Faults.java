@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -357,7 +357,7 @@ final class Faults {
         cluster.forget(victim);
         return () -> {
             Cli others = cluster.cli();
-            Folders.empty(victim.storage());
+            Directories.empty(victim.storage());
             ClusterNode coming = cluster.joinAt(victim.address(), victim.storage(), victim.name());
             coming.start();
             coming.log().awaitSaying("quorumgate member replace " + victim.name());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -78,12 +78,12 @@ class KillTest {
 
         node.kill();
 
-        assertThat(libraries(run.folder("n1.tmp"))).isEmpty();
+        assertThat(libraries(run.directory("n1.tmp"))).isEmpty();
         assertThat(libraries(node.storage())).isEmpty();
     }
 
-    private static List<Path> libraries(Path folder) throws IOException {
-        return Folders.filesBelow(folder).stream()
+    private static List<Path> libraries(Path directory) throws IOException {
+        return Directories.filesBelow(directory).stream()
                 .filter(each -> each.toString().endsWith(".so"))
                 .toList();
     }

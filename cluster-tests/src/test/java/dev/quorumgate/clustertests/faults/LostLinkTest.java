@@ -137,7 +137,7 @@ class LostLinkTest {
             List<String> command = new ArrayList<>(network.commandPrefix(host));
             command.addAll(Program.QUORUMGATE.command(run.temporary(host)));
             command.addAll(
-                    List.of("--cluster.initial-members=host1,host2,host3", "--storage.path=" + run.folder(host)));
+                    List.of("--cluster.initial-members=host1,host2,host3", "--storage.path=" + run.directory(host)));
             nodes.put(host, run.process(host, command));
         }
         network.publishNames();

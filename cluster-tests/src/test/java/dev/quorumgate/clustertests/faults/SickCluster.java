@@ -55,7 +55,7 @@ final class SickCluster {
         network = NamespaceNetwork.create(run);
         names = new NamedNetwork(run, network);
         disks = FaultyDisks.create(run);
-        certificates = Certificates.make(run.folder("tls"), OPERATOR);
+        certificates = Certificates.make(run.directory("tls"), OPERATOR);
         String revision = System.getProperty("sick.build", "");
         TestCluster.Builder builder = run.cluster()
                 .network(names)
@@ -248,6 +248,6 @@ final class SickCluster {
     }
 
     private Path webConfig(String node) {
-        return run.folder("web").resolve(node + ".yml");
+        return run.directory("web").resolve(node + ".yml");
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -67,7 +67,7 @@ class WrongClockTest {
                 .contains("nothing to rewind");
         for (ClusterNode node : cluster.all()) {
             node.kill();
-            Folders.empty(node.storage());
+            Directories.empty(node.storage());
             cluster.restore(node, rewound);
         }
         cluster.startAll();

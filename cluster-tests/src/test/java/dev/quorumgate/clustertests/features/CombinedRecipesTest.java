@@ -73,7 +73,7 @@ class CombinedRecipesTest {
     @BeforeEach
     void startGateway(TestRun testRun) throws Exception {
         run = testRun;
-        directory = run.folder("files");
+        directory = run.directory("files");
         ca = Certificates.make(directory, "node").ca();
         Path web = write("web.yml", """
                 tls_server_config: {cert_file: node.crt, key_file: node.key}
@@ -85,7 +85,7 @@ class CombinedRecipesTest {
                                 "--web.listen-address=" + address.http(),
                                 "--cluster.listen-address=" + address.raft(),
                                 "--admin.listen-address=" + address.admin(),
-                                "--storage.path=" + run.folder("data"),
+                                "--storage.path=" + run.directory("data"),
                                 "--web.config.file=" + web))
                 .start();
         cli = Cli.of(run, List.of(address.admin()));

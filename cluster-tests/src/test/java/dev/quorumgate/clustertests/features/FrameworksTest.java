@@ -43,7 +43,7 @@ class FrameworksTest {
             TestCluster cluster = run.cluster().nodes(1).start();
             cluster.cli().applyRules(blocks.get(1));
             Gateway node = cluster.leader().gateway();
-            Path settings = Files.createDirectories(run.folder("settings")).resolve(file);
+            Path settings = Files.createDirectories(run.directory("settings")).resolve(file);
             Files.writeString(
                     settings, blocks.get(0).replace("gateway:9091", node.url().replace("http://", "")));
             return new Recipe(node, settings);

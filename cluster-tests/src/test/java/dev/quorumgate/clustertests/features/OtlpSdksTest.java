@@ -169,13 +169,13 @@ class OtlpSdksTest {
                 run,
                 "backend",
                 List.of(),
-                Files.writeString(run.folder("backend").resolve("empty.yml"), ""),
+                Files.writeString(run.directory("backend").resolve("empty.yml"), ""),
                 address,
                 List.of("--web.enable-remote-write-receiver", FEATURES));
         String recipe =
                 Files.readString(Build.root().resolve("docs/opentelemetry.md")).split("# Remote write\n", 2)[1];
         Path configuration = Files.writeString(
-                run.folder("agent").resolve("agent.yml"),
+                run.directory("agent").resolve("agent.yml"),
                 recipe.split("```(yaml)?\n", 3)[1]
                         .replace("15s", "1s")
                         .replace("gateway:9091", node)
@@ -189,7 +189,7 @@ class OtlpSdksTest {
                                 "--config.file=" + configuration,
                                 hasFeatures ? FEATURES : "--enable-feature=",
                                 "--web.listen-address=127.0.0.1:" + FreePorts.take(),
-                                "--storage.agent.path=" + run.folder("agent").resolve("data")))
+                                "--storage.agent.path=" + run.directory("agent").resolve("data")))
                 .start();
         Waiting.until("the agent sends samples", () -> !backend.query("up").isEmpty());
 

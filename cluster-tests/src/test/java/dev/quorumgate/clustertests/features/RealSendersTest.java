@@ -8,7 +8,7 @@ import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
@@ -108,7 +108,7 @@ class RealSendersTest {
         assertThat(good.succeeded()).as(good.output()).isTrue();
         assertThat(results(job(jobs(gateway), "borg"))).containsExactly("ok");
 
-        Folders.delete(borgmatic.repository());
+        Directories.delete(borgmatic.repository());
         assertThat(borgmatic.backUp().succeeded()).isFalse();
 
         JsonObject job = job(jobs(gateway), "borg");

@@ -67,24 +67,24 @@ class RecipesTest {
 
         /** Checks that the job starts soon, and that the script ends in time with the exit code of the job. */
         void run(String address, int code, Path parent) throws Exception {
-            Path folder = Files.createTempDirectory(parent, "job");
+            Path directory = Files.createTempDirectory(parent, "job");
             Path job = Files.writeString(
-                    folder.resolve("source"),
+                    directory.resolve("source"),
                     "#!/bin/sh\ndate +%s%3N >\"$TMPDIR/started\"\necho some output\nexit " + code);
             // A parallel fork can inherit a file that this JVM writes, and running it then fails with "Text file busy".
             Shell.require(List.of(
-                    "install", job.toString(), folder.resolve("backup.sh").toString()));
+                    "install", job.toString(), directory.resolve("backup.sh").toString()));
             List<String> command = new ArrayList<>(shell);
             command.addAll(List.of("-c", withAddress(script, address)));
 
             Instant begin = Instant.now();
             Shell.Result result = Shell.run(
-                    command, Map.of("PATH", folder + ":" + System.getenv("PATH"), "TMPDIR", folder.toString()), "");
+                    command, Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()), "");
 
             assertThat(Instant.now()).as("the end of %s", this).isBefore(begin.plus(DURATION_MAX));
             assertThat(result.exitCode()).as("%s: %s", this, result.output()).isEqualTo(code);
             long started =
-                    Long.parseLong(Files.readString(folder.resolve("started")).strip());
+                    Long.parseLong(Files.readString(directory.resolve("started")).strip());
             assertThat(Instant.ofEpochMilli(started))
                     .as("the start of %s", this)
                     .isBefore(begin.plus(START_DELAY_MAX));
@@ -118,11 +118,11 @@ class RecipesTest {
 
     @ParameterizedTest
     @MethodSource("recipes")
-    void reportsTheExitCode(Recipe recipe, @TempDir Path folder) throws Exception {
+    void reportsTheExitCode(Recipe recipe, @TempDir Path directory) throws Exception {
         for (int code : List.of(0, FAILURE)) {
             retire("backup");
 
-            recipe.run(addressOfTheNode(), code, folder);
+            recipe.run(addressOfTheNode(), code, directory);
 
             assertThat(reportedExitCodes("backup")).containsExactly(code);
         }
@@ -130,29 +130,29 @@ class RecipesTest {
 
     @ParameterizedTest
     @MethodSource("recipes")
-    void runsTheJobIfConnectionsAreRefused(Recipe recipe, @TempDir Path folder) throws Exception {
+    void runsTheJobIfConnectionsAreRefused(Recipe recipe, @TempDir Path directory) throws Exception {
         for (int code : List.of(0, FAILURE)) {
-            recipe.run("127.0.0.1:" + FreePorts.take(), code, folder);
+            recipe.run("127.0.0.1:" + FreePorts.take(), code, directory);
         }
     }
 
     @ParameterizedTest
     @MethodSource("recipes")
-    void aGoodRunSucceedsInAShellThatStopsAtErrors(Recipe recipe, @TempDir Path folder) throws Exception {
+    void aGoodRunSucceedsInAShellThatStopsAtErrors(Recipe recipe, @TempDir Path directory) throws Exception {
         new Recipe(recipe.name(), recipe.shell(), "set -e\n" + recipe.script())
-                .run("127.0.0.1:" + FreePorts.take(), 0, folder);
+                .run("127.0.0.1:" + FreePorts.take(), 0, directory);
     }
 
     /** The scripts run side by side, because each waits for its time limits. */
     @Test
-    void runsTheJobIfTheGatewayHangs(@TempDir Path folder) throws Exception {
+    void runsTheJobIfTheGatewayHangs(@TempDir Path directory) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (ServerSocket silent = silentGateway()) {
             List<Callable<Boolean>> runs = new ArrayList<>();
             for (Recipe recipe : recipes()) {
                 for (int code : List.of(0, FAILURE)) {
                     runs.add(() -> {
-                        recipe.run("127.0.0.1:" + silent.getLocalPort(), code, folder);
+                        recipe.run("127.0.0.1:" + silent.getLocalPort(), code, directory);
                         return true;
                     });
                 }
@@ -167,12 +167,12 @@ class RecipesTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"sh, push.sh", "python, push.py", "go, push.go", "java, Push.java", "js, push.js"})
-    void aFailedPushDoesNotFailItsProgram(String language, String file, @TempDir Path folder) throws Exception {
+    void aFailedPushDoesNotFailItsProgram(String language, String file, @TempDir Path directory) throws Exception {
         try (ServerSocket silent = silentGateway()) {
             for (int port : List.of(FreePorts.take(), silent.getLocalPort())) {
                 String source = withAddress(block("pushing.md", language), "127.0.0.1:" + port);
 
-                Shell.Result result = ClientTools.runSource(Files.writeString(folder.resolve(file), source));
+                Shell.Result result = ClientTools.runSource(Files.writeString(directory.resolve(file), source));
 
                 assertThat(result.exitCode()).as(result.output()).isZero();
                 assertThat(result.output()).containsAnyOf("cannot push", "curl:");

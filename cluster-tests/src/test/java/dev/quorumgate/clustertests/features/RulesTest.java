@@ -62,7 +62,7 @@ class RulesTest {
         Cli cli = cluster.cli();
         node.gateway().push("/job/payroll", "# HELP m \u001b[2J\nm 1\n");
         Path file = Files.writeString(
-                run.folder("files").resolve("rules.yml"), RULES.replace("\n", "\r\n"), StandardCharsets.UTF_16);
+                run.directory("files").resolve("rules.yml"), RULES.replace("\n", "\r\n"), StandardCharsets.UTF_16);
 
         assertThat(cli.run("rules", "apply", file + ".missing").exitCode()).isEqualTo(3);
         Cli.Result wrong = cli.runWith(RULES.replace("max_groups", "max_group"), "rules", "apply", "-");

@@ -74,7 +74,7 @@ public final class SampleJobs {
     }
 
     private TestCluster start(TestRun run, TestCluster.Builder builder) throws Exception {
-        Path backup = save(Files.createTempDirectory(run.folder("past"), "jobs"));
+        Path backup = save(Files.createTempDirectory(run.directory("past"), "jobs"));
         TestCluster cluster = builder.build();
         for (ClusterNode node : cluster.all()) {
             cluster.restore(node, backup);
@@ -199,10 +199,10 @@ public final class SampleJobs {
         return groups;
     }
 
-    private Path save(Path folder) throws IOException {
+    private Path save(Path directory) throws IOException {
         StateView groups = applyAll();
-        Path checkpoint = folder.resolve("checkpoint");
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        Path checkpoint = directory.resolve("checkpoint");
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             store.load();
             store.checkpoint(groups, 1, checkpoint);
         }
@@ -217,7 +217,7 @@ public final class SampleJobs {
                 "test",
                 GroupStore.FORMAT_VERSION,
                 List.of());
-        Path file = folder.resolve("past.qgb");
+        Path file = directory.resolve("past.qgb");
         try (OutputStream out = Files.newOutputStream(file);
                 ReadOnlyStore store = ReadOnlyStore.open(checkpoint, checkpoint)) {
             BackupWriter writer = new BackupWriter(out, manifest);

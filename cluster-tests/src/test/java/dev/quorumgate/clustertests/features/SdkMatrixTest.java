@@ -162,7 +162,7 @@ class SdkMatrixTest {
                 .split("```(yaml)?\n", 3)[1];
         assertThat(manual).contains("batch: {}");
         Path configuration = Files.writeString(
-                run.folder(route).resolve("collector.yml"),
+                run.directory(route).resolve("collector.yml"),
                 manual.replace("localhost:4318", address)
                         .replace("localhost:4317", "127.0.0.1:" + FreePorts.take())
                         .replace("http://gateway:9091", gateway.url())

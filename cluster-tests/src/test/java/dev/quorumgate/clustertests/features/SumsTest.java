@@ -180,7 +180,7 @@ class SumsTest {
                         .value("quorumgate_series_expired_total{instance=\"" + leader.name() + "\"}"))
                 .isEqualTo(1);
         cluster.cli().applyRules(RULES);
-        Path file = Files.writeString(run.folder("push").resolve("runs.prom"), "runs_total 1\n");
+        Path file = Files.writeString(run.directory("push").resolve("runs.prom"), "runs_total 1\n");
         for (String key : List.of("a", "a", "b")) {
             cluster.cli().require("push", file.toString(), "--job", "cli", "--idempotency-key", key);
         }

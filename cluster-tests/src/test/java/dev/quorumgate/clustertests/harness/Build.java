@@ -25,7 +25,7 @@ public final class Build {
         return nodeJar().getFileName().toString().replaceAll("^quorumgate-node-|\\.jar$", "");
     }
 
-    /** This module's folder for what a build makes. */
+    /** This module's directory for what a build makes. */
     public static Path target() {
         return ROOT.resolve("cluster-tests/target");
     }
@@ -35,7 +35,7 @@ public final class Build {
         return nodeClassPath(ROOT.resolve("node/target"));
     }
 
-    /** The node that was packaged in a folder of Maven's, which may be another checkout's. */
+    /** The node that was packaged in a directory of Maven's, which may be another checkout's. */
     static String nodeClassPath(Path target) {
         Path jar = nodeJar(target);
         return jar + ":" + jar.resolveSibling("lib") + "/*";
@@ -78,9 +78,9 @@ public final class Build {
         }
     }
 
-    private static List<Path> list(Path folder, String glob) {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> folder.getFileSystem()
+    private static List<Path> list(Path directory, String glob) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> directory.getFileSystem()
                             .getPathMatcher("glob:" + glob)
                             .matches(file.getFileName()))
                     .toList();
@@ -90,13 +90,13 @@ public final class Build {
     }
 
     private static Path findRoot() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (folder != null && !Files.isDirectory(folder.resolve("cluster-tests"))) {
-            folder = folder.getParent();
+        Path directory = Path.of("").toAbsolutePath();
+        while (directory != null && !Files.isDirectory(directory.resolve("cluster-tests"))) {
+            directory = directory.getParent();
         }
-        if (folder == null) {
+        if (directory == null) {
             throw new IllegalStateException("run the tests inside the checkout");
         }
-        return folder;
+        return directory;
     }
 }

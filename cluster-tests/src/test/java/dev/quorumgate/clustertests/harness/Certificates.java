@@ -14,21 +14,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Certificates of one authority in one folder, by {@code scripts/test-ca}. A test that needs several authorities has
- * several folders.
+ * Certificates of one authority in one directory, by {@code scripts/test-ca}. A test that needs several authorities has
+ * several directories.
  */
 public final class Certificates {
     private static final int DAYS = 30;
 
-    private final Path folder;
+    private final Path directory;
 
-    private Certificates(Path folder) {
-        this.folder = folder;
+    private Certificates(Path directory) {
+        this.directory = directory;
     }
 
     /** Makes an authority, and certificates that are valid; each of {@code names} as the script takes it. */
-    public static Certificates make(Path folder, String... names) throws IOException, InterruptedException {
-        Certificates certificates = new Certificates(folder);
+    public static Certificates make(Path directory, String... names) throws IOException, InterruptedException {
+        Certificates certificates = new Certificates(directory);
         certificates.add(DAYS, names);
         return certificates;
     }
@@ -37,15 +37,15 @@ public final class Certificates {
     public void add(int days, String... names) throws IOException, InterruptedException {
         assumeTrue(Shell.has("openssl"), "skipped: the program 'openssl' is missing");
         List<String> command = new ArrayList<>(
-                List.of(Build.root().resolve("scripts/test-ca").toString(), "--days=" + days, folder.toString()));
+                List.of(Build.root().resolve("scripts/test-ca").toString(), "--days=" + days, directory.toString()));
         command.addAll(Arrays.asList(names));
         Shell.require(command);
     }
 
     /** Replaces a certificate by one with the same key and names that ends at this time. The script knows only whole days. */
     public void endAt(String name, Instant end) throws IOException, InterruptedException {
-        Files.writeString(folder.resolve("index"), "");
-        Files.writeString(folder.resolve("ca.cnf"), """
+        Files.writeString(directory.resolve("index"), "");
+        Files.writeString(directory.resolve("ca.cnf"), """
                 [short]
                 database = index
                 serial = serial
@@ -64,18 +64,18 @@ public final class Certificates {
                 """;
         String date =
                 DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'", Locale.ROOT).format(end.atOffset(ZoneOffset.UTC));
-        Shell.require(List.of("sh", "-ec", script, "sh", folder.toString(), name, date));
+        Shell.require(List.of("sh", "-ec", script, "sh", directory.toString(), name, date));
     }
 
     public Path ca() {
-        return folder.resolve("ca.crt");
+        return directory.resolve("ca.crt");
     }
 
     public Path certificate(String name) {
-        return folder.resolve(name + ".crt");
+        return directory.resolve(name + ".crt");
     }
 
     public Path key(String name) {
-        return folder.resolve(name + ".key");
+        return directory.resolve(name + ".key");
     }
 }

@@ -36,17 +36,17 @@ public final class ClassArchive {
     }
 
     private static Path make() throws IOException, InterruptedException {
-        Path folder = Build.target().resolve("class-archive");
-        Path archive = folder.resolve("node-" + Build.nodeJarTime().toMillis() + "-" + Runtime.version() + ".jsa");
+        Path directory = Build.target().resolve("class-archive");
+        Path archive = directory.resolve("node-" + Build.nodeJarTime().toMillis() + "-" + Runtime.version() + ".jsa");
         if (Files.exists(archive)) {
             return archive;
         }
-        Folders.delete(folder);
-        Folders.create(folder);
-        Path unfinished = folder.resolve("unfinished.jsa");
+        Directories.delete(directory);
+        Directories.create(directory);
+        Path unfinished = directory.resolve("unfinished.jsa");
         List<String> command = new ArrayList<>(
-                JavaCommand.of(folder, List.of("-XX:ArchiveClassesAtExit=" + unfinished), Build.nodeClassPath()));
-        command.addAll(List.of(TRAINING_RUN, folder.resolve("data").toString(), "0"));
+                JavaCommand.of(directory, List.of("-XX:ArchiveClassesAtExit=" + unfinished), Build.nodeClassPath()));
+        command.addAll(List.of(TRAINING_RUN, directory.resolve("data").toString(), "0"));
         Shell.require(command);
         return Files.move(unfinished, archive, StandardCopyOption.ATOMIC_MOVE);
     }

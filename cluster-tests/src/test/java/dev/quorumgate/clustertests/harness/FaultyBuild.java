@@ -40,12 +40,12 @@ public final class FaultyBuild implements Program {
     public static FaultyBuild with(TestRun run, String statements) throws IOException {
         String source = Files.readString(Build.root().resolve(SOURCE));
         assertThat(source).containsOnlyOnce(APPLY);
-        Path classes = run.folder("faulty");
+        Path classes = run.directory("faulty");
         Path changed = Files.writeString(
                 classes.resolve("CommandExecutor.java"), source.replace(APPLY, WRAPPER.formatted(statements)));
         String classPath = Stream.concat(
                         Stream.of(Build.nodeJar()),
-                        Folders.filesBelow(Build.nodeJar().resolveSibling("lib")).stream())
+                        Directories.filesBelow(Build.nodeJar().resolveSibling("lib")).stream())
                 .map(Path::toString)
                 .collect(Collectors.joining(":"));
         assertThat(ToolProvider.getSystemJavaCompiler()

@@ -29,14 +29,14 @@ final class NativeLibrary {
     }
 
     private static Path unpack() {
-        Path folder = Build.target().resolve("native");
+        Path directory = Build.target().resolve("native");
         String name = Environment.getJniLibraryFileName("rocksdb");
-        Folders.create(folder);
+        Directories.create(directory);
         try (InputStream library = Objects.requireNonNull(RocksDB.class.getResourceAsStream("/" + name), name)) {
-            Files.copy(library, folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(library, directory.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return folder;
+        return directory;
     }
 }

@@ -48,17 +48,17 @@ public final class OlderBuild implements Program {
     }
 
     /** The profiles leave out the checks. Maven 3 only warns if a revision lacks one of them. */
-    private static Shell.Result build(String root, String revision, Path folder)
+    private static Shell.Result build(String root, String revision, Path directory)
             throws IOException, InterruptedException {
-        Folders.delete(folder);
-        Folders.create(folder);
+        Directories.delete(directory);
+        Directories.create(directory);
         String line = "set -o pipefail; git -C \"$1\" archive \"$2\" | tar -x -C \"$3\""
                 + " && mvn -B -q -f \"$3/pom.xml\" -Pquick,run"
                 + " -Dmaven.test.skip=true -Dspotless.skip -pl proto,node package";
-        return Shell.run(List.of("bash", "-c", line, "build", root, revision, folder.toString()), BUILDING_MAX);
+        return Shell.run(List.of("bash", "-c", line, "build", root, revision, directory.toString()), BUILDING_MAX);
     }
 
-    /** The folder with the files of that revision. */
+    /** The directory with the files of that revision. */
     public Path checkout() {
         return checkout;
     }

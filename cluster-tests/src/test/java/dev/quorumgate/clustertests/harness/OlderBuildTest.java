@@ -21,11 +21,11 @@ class OlderBuildTest {
     }
 
     @Test
-    void aMissingRevisionSkipsTheTestOrFailsItInCi(@TempDir Path folder) {
-        assertThatThrownBy(() -> OlderBuild.of("missing", folder, folder, Map.of()))
+    void aMissingRevisionSkipsTheTestOrFailsItInCi(@TempDir Path directory) {
+        assertThatThrownBy(() -> OlderBuild.of("missing", directory, directory, Map.of()))
                 .isInstanceOf(TestAbortedException.class)
                 .hasMessageContaining("no revision missing");
-        assertThatThrownBy(() -> OlderBuild.of("missing", folder, folder, CI))
+        assertThatThrownBy(() -> OlderBuild.of("missing", directory, directory, CI))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("no revision missing");
     }

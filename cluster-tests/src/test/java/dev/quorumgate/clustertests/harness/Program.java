@@ -8,7 +8,7 @@ public interface Program {
     /**
      * The command line, to which the flags are appended.
      *
-     * @param temporary folder for what the program writes beside its data; exists
+     * @param temporary directory for what the program writes beside its data; exists
      */
     List<String> command(Path temporary);
 

@@ -91,8 +91,8 @@ public final class Shell {
 
     /** Whether a program of this name is to be had. */
     public static boolean has(String program) {
-        for (String folder : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
-            if (!folder.isEmpty() && Files.isExecutable(Path.of(folder, program))) {
+        for (String directory : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
+            if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, program))) {
                 return true;
             }
         }

@@ -135,11 +135,11 @@ public final class TestCluster {
         }
 
         private ClusterNode founder(String name, NodeAddress address, String members) {
-            return node(name, name, name, address, run.folder(name), List.of("--cluster.initial-members=" + members));
+            return node(name, name, name, address, run.directory(name), List.of("--cluster.initial-members=" + members));
         }
 
         /**
-         * @param label names the process, its log and its folder for temporary files
+         * @param label names the process, its log and its directory for temporary files
          * @param place where it runs in the network
          */
         private ClusterNode node(
@@ -162,17 +162,17 @@ public final class TestCluster {
     }
 
     /**
-     * A new node that is not started yet, with an empty folder and the addresses of the running members. From now on, it
+     * A new node that is not started yet, with an empty directory and the addresses of the running members. From now on, it
      * belongs to the cluster.
      *
      * @param flags additional flags, after those for all nodes
      */
     public ClusterNode join(String name, String... flags) throws IOException, InterruptedException {
         String label = freeLabel(name);
-        return joining(name, label, label, plan.network.join(label), plan.run.folder(label), flags);
+        return joining(name, label, label, plan.network.join(label), plan.run.directory(label), flags);
     }
 
-    /** A node that is to join in the place of the one of this name, at an address and with a folder that the test chooses. */
+    /** A node that is to join in the place of the one of this name, at an address and with a directory that the test chooses. */
     public ClusterNode joinAt(NodeAddress address, Path storage, String name, String... flags) {
         return joining(name, freeLabel(name), name, address, storage, flags);
     }
@@ -192,7 +192,7 @@ public final class TestCluster {
         return node;
     }
 
-    /** A name may come back with another folder; its process and its log are others then. */
+    /** A name may come back with another directory; its process and its log are others then. */
     private String freeLabel(String name) {
         String label = name;
         for (int i = 2; plan.run.hasProcess(label); i++) {
@@ -231,7 +231,7 @@ public final class TestCluster {
                 plan.run, running().stream().map(node -> node.address().admin()).toList());
     }
 
-    /** Creates the data folder of a stopped node from a backup. */
+    /** Creates the data directory of a stopped node from a backup. */
     public void restore(ClusterNode node, Path backup) throws Exception {
         cli().require(
                         "backup",

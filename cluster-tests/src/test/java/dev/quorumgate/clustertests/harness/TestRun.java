@@ -32,16 +32,16 @@ public final class TestRun implements AutoCloseable {
         void take() throws Exception;
     }
 
-    /** @param name folder of the test below those of all logs and all data */
+    /** @param name directory of the test below those of all logs and all data */
     public TestRun(Path name) {
         this.name = name;
         this.logs = Build.target().resolve("logs").resolve(name);
         this.data = Build.target().resolve("data").resolve(name);
-        Folders.delete(logs);
-        Folders.unmountBelow(data);
-        Folders.delete(data);
-        Folders.create(logs);
-        Folders.create(data);
+        Directories.delete(logs);
+        Directories.unmountBelow(data);
+        Directories.delete(data);
+        Directories.create(logs);
+        Directories.create(data);
     }
 
     /** A cluster of this test's own. */
@@ -49,11 +49,11 @@ public final class TestRun implements AutoCloseable {
         return new TestCluster.Builder(this);
     }
 
-    /** The folder for what this test writes beside its nodes. */
-    public Path folder(String name) {
-        Path folder = data.resolve(name);
-        Folders.create(folder);
-        return folder;
+    /** The directory for what this test writes beside its nodes. */
+    public Path directory(String name) {
+        Path directory = data.resolve(name);
+        Directories.create(directory);
+        return directory;
     }
 
     /** A node with exactly these flags; not started yet. */
@@ -75,9 +75,9 @@ public final class TestRun implements AutoCloseable {
         return process(name, command);
     }
 
-    /** The temporary folder of a node. */
+    /** The temporary directory of a node. */
     public Path temporary(String node) {
-        return folder(node + ".tmp");
+        return directory(node + ".tmp");
     }
 
     /** A process that is ended with the test; not started yet. */
@@ -140,7 +140,7 @@ public final class TestRun implements AutoCloseable {
             throw new IllegalStateException("the test left something behind: " + failures, failures.get(0));
         }
         if (!failed) {
-            Folders.delete(data);
+            Directories.delete(data);
         }
     }
 }

@@ -36,7 +36,7 @@ final class TestRunExtension
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return store(context)
-                .getOrComputeIfAbsent(context.getUniqueId(), id -> new TestRun(folderName(context)), TestRun.class);
+                .getOrComputeIfAbsent(context.getUniqueId(), id -> new TestRun(directoryName(context)), TestRun.class);
     }
 
     @Override
@@ -76,7 +76,7 @@ final class TestRunExtension
     }
 
     /** {@code TestClass/testMethod}, with the display name's words where one method has several invocations. */
-    private static Path folderName(ExtensionContext context) {
+    private static Path directoryName(ExtensionContext context) {
         String className = context.getRequiredTestClass().getSimpleName();
         String method = context.getTestMethod().map(each -> each.getName()).orElse("all");
         boolean isOneOfSeveral =

@@ -66,7 +66,7 @@ class BadDayTest {
         jobs.pushDuring(
                 () -> cluster.run(
                         "kubectl scale statefulset quorumgate --replicas=2 && kubectl wait --for=delete pod quorumgate-2 --timeout=90s"));
-        Path files = run.folder("files");
+        Path files = run.directory("files");
         cluster.run("kubectl exec quorumgate-0 -- quorumgate backup save - >" + files.resolve("saved.qgb"));
 
         cluster.run("kubectl delete statefulset quorumgate");

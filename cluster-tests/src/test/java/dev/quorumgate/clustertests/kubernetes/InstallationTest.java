@@ -28,7 +28,7 @@ class InstallationTest {
     @Test
     void onOneMachineAfterAWrongImage(TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 1);
-        Path tls = run.folder("tls");
+        Path tls = run.directory("tls");
         Certificates.make(
                 tls,
                 "old=quorumgate",
@@ -134,7 +134,7 @@ class InstallationTest {
             cluster.run("echo 'rows 7' | curl -fsS --data-binary @- http://%1$s:9091/metrics/job/%1$s".formatted(pod));
         }
         Path values = Files.writeString(
-                run.folder("values").resolve("values.yaml"), """
+                run.directory("values").resolve("values.yaml"), """
     image: {registry: registry.example.org}
     extraArgs: [--persistence.file=/data/metrics]
     persistentVolume: {enabled: true}

@@ -97,7 +97,7 @@ class BurstTest {
 
     /** @param pause how long the nodes stand still when the burst begins */
     private static void burstThrough(String program, boolean hasTls, Duration pause, TestRun run) throws Exception {
-        Path tls = run.folder("tls");
+        Path tls = run.directory("tls");
         String config = webConfig(run, USERS + (hasTls ? certificates(run, tls) : ""));
         TestCluster cluster =
                 Midnight.launched(run, 3).flags(config, "--web.public-health").build();
@@ -135,7 +135,7 @@ class BurstTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"--http1.1", "--http2"})
     void withTlsIn256Mib(String protocol, TestRun run) throws Exception {
-        Path tls = run.folder("tls");
+        Path tls = run.directory("tls");
         TestCluster cluster = Midnight.launchedIn256Mib(run, 1)
                 .flags(webConfig(run, certificates(run, tls)))
                 .build();
@@ -173,7 +173,7 @@ class BurstTest {
                 .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=-Xmx" + heapMib + "m"))
                 .start();
         Path body = Files.write(
-                run.folder("body").resolve("metrics"),
+                run.directory("body").resolve("metrics"),
                 IntStream.range(0, 5000)
                         .mapToObj(i -> "rows{table=\"%083d\"} 1".formatted(i))
                         .toList());
@@ -219,14 +219,14 @@ class BurstTest {
     }
 
     private static String webConfig(TestRun run, String text) throws Exception {
-        return "--web.config.file=" + Files.writeString(run.folder("web").resolve("web.yml"), text);
+        return "--web.config.file=" + Files.writeString(run.directory("web").resolve("web.yml"), text);
     }
 
     /** Returns the section of a web configuration for new certificates. */
-    private static String certificates(TestRun run, Path folder) throws Exception {
+    private static String certificates(TestRun run, Path directory) throws Exception {
         Cli cli = Cli.of(run, List.of("localhost:1"));
-        cli.require("tls", "init", "--dir=" + folder);
-        cli.require("tls", "node", "host1", "--dir=" + folder);
-        return "tls_server_config: {cert_file: %1$s/host1/tls.crt, key_file: %1$s/host1/tls.key}\n".formatted(folder);
+        cli.require("tls", "init", "--dir=" + directory);
+        cli.require("tls", "node", "host1", "--dir=" + directory);
+        return "tls_server_config: {cert_file: %1$s/host1/tls.crt, key_file: %1$s/host1/tls.key}\n".formatted(directory);
     }
 }

@@ -66,7 +66,7 @@ class FullHeapTest {
         node.start();
         TestCluster.awaitReady(node);
         EveryRead.commands(
-                cluster.cli(), data.jobOfLargestGroup(), run.folder("backup").resolve("full.qgb"));
+                cluster.cli(), data.jobOfLargestGroup(), run.directory("backup").resolve("full.qgb"));
         node.kill();
         node.start();
         TestCluster.awaitReady(node);
@@ -135,7 +135,7 @@ class FullHeapTest {
     void aFollowerWithAFullHeapInstallsASnapshot(int heapMebibytes, TestRun run) throws Exception {
         TestCluster.Builder plan = run.cluster().flags(TestCluster.NO_ELECTION);
         // Only one follower gets the small heap, and later: a full one would make the cluster refuse the pushes.
-        Path options = Files.writeString(run.folder("jvm").resolve("options"), "");
+        Path options = Files.writeString(run.directory("jvm").resolve("options"), "");
         List.of("n1", "n2", "n3")
                 .forEach(name -> plan.prefixOf(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
         TestCluster cluster = plan.start();

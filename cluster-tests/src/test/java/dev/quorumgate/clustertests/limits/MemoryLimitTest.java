@@ -63,7 +63,7 @@ class MemoryLimitTest {
         pushAndRead(cluster, 10);
 
         for (ClusterNode node : cluster.all()) {
-            String backup = Files.createDirectories(run.folder("backups"))
+            String backup = Files.createDirectories(run.directory("backups"))
                     .resolve(node.name() + ".qgb")
                     .toString();
             beside(node, "backup", "save", backup);

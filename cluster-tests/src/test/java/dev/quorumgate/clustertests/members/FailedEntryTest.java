@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.FaultyBuild;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -64,13 +64,13 @@ class FailedEntryTest {
         FaultyBuild build = FaultyBuild.with(run, THROWS);
         TestCluster cluster = run.cluster().nodes(1).program(build).start();
         ClusterNode node = cluster.node("n1");
-        String folder = node.storage().toString();
+        String directory = node.storage().toString();
         push(node, "before");
         Instant sent = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         stopWithAPush(node, "bad");
-        assertThat(node.log().lines()).last().asString().contains("a bug", "quorumgate recover plan " + folder);
+        assertThat(node.log().lines()).last().asString().contains("a bug", "quorumgate recover plan " + directory);
 
-        Cli.Result refused = build.run("recover", "apply", folder, "--yes");
+        Cli.Result refused = build.run("recover", "apply", directory, "--yes");
         assertThat(refused.exitCode()).as("%s", refused).isEqualTo(REFUSED);
         assertThat(refused.out()).containsPattern("push +\\{job=\"bad\"} +127.0.0.1:.*a bug");
         assertThat(refused.err()).contains("nothing was changed", "--skip-failed");
@@ -105,7 +105,7 @@ class FailedEntryTest {
             assertThat(runFromTheManual("recover apply", build, cluster, leader).out())
                     .contains("{job=\"bad\"}");
             for (ClusterNode other : cluster.except(leader)) {
-                Folders.delete(other.storage());
+                Directories.delete(other.storage());
                 Files.copy(backupOf(leader), backupOf(other), StandardCopyOption.REPLACE_EXISTING);
                 runFromTheManual("backup restore", build, cluster, other);
             }
@@ -161,7 +161,7 @@ class FailedEntryTest {
                                 "--web.listen-address=" + address.http(),
                                 "--cluster.listen-address=" + address.raft(),
                                 "--admin.listen-address=" + address.admin(),
-                                "--storage.path=" + run.folder("empty")))
+                                "--storage.path=" + run.directory("empty")))
                 .start();
         Gateway empty = new Gateway(address.httpUri());
         Waiting.until("the new cluster is ready", empty::isReady);
@@ -199,7 +199,7 @@ class FailedEntryTest {
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_APPLY);
         assertThat(onlySkipped(recover(build, node)).get("kind").getAsString()).isEqualTo("expire");
 
-        Folders.delete(node.storage());
+        Directories.delete(node.storage());
         Cli.Result restored = build.run(
                 "backup",
                 "restore",

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * Goal: the first node of a cluster does not accept pushes into a new, empty cluster when it has lost its disk and is
  * started with the flags of its first start.
  *
- * <p>Method: it loses its folder, is started again, and gets a push as soon as it listens.
+ * <p>Method: it loses its directory, is started again, and gets a push as soon as it listens.
  */
 @ClusterTest
 class LostDiskOfTheFirstNodeTest {
@@ -85,7 +85,7 @@ class LostDiskOfTheFirstNodeTest {
                     "--cluster.listen-address=" + address.raft(),
                     "--cluster.advertise-address=" + address.raft(),
                     "--admin.listen-address=" + address.admin(),
-                    "--storage.path=" + run.folder(label),
+                    "--storage.path=" + run.directory(label),
                     "--raft.election-timeout=1000ms",
                     "--shutdown.delay=0s"));
             flags.addAll(more);
@@ -105,7 +105,7 @@ class LostDiskOfTheFirstNodeTest {
             return added.err();
         }
 
-        /** The same command line, and another folder. */
+        /** The same command line, and another directory. */
         Node withoutItsData(TestRun test, String label) throws Exception {
             process.kill();
             return of(test, name, label, address, List.of());

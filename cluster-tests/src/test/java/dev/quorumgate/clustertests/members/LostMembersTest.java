@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -123,7 +123,7 @@ class LostMembersTest {
         assertThat(first.process().stop()).isZero();
         Waiting.until(
                 "the alarm clears", () -> second.gateway().get("/-/healthy").status() == 200);
-        Folders.empty(first.storage());
+        Directories.empty(first.storage());
         cluster.forget(first);
         cluster.joinAt(first.address(), first.storage(), "n1").start();
         cli(run, second).require("member", "replace", "n1", "--wait=60s");
@@ -164,7 +164,7 @@ class LostMembersTest {
         node.kill();
     }
 
-    /** As an earlier version left the folder, which kept no copy. */
+    /** As an earlier version left the directory, which kept no copy. */
     private static void loseMembers(ClusterNode node) throws Exception {
         Files.delete(file(node, COPY));
         Files.write(file(node, MEMBERS), new byte[0]);

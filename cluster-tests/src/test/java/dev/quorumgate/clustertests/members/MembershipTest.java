@@ -137,7 +137,7 @@ class MembershipTest {
         gone.kill();
         ClusterNode leader = TestCluster.leaderAmong(others);
         cluster.forget(gone);
-        ClusterNode coming = cluster.joinAt(gone.address(), run.folder("empty"), gone.name());
+        ClusterNode coming = cluster.joinAt(gone.address(), run.directory("empty"), gone.name());
         coming.start();
         coming.log().awaitSaying("quorumgate member replace " + gone.name());
         coming.log().awaitSaying("loaded the store"); // its Raft part runs
@@ -265,7 +265,7 @@ class MembershipTest {
     void aNodeWithDataJoinsNoOtherCluster(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         NodeAddress address = NodeAddress.onLoopback();
-        Path data = run.folder("lone");
+        Path data = run.directory("lone");
         NodeProcess lone = run.node(
                 "lone",
                 List.of(

@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: when two of three members are lost for good, the third one's folder becomes a new cluster that holds what the plan said.
+ * Goal: when two of three members are lost for good, the third one's directory becomes a new cluster that holds what the plan said.
  *
- * <p>Method: kill -9 of all three under load, two folders deleted; the verbs of the CLI, as an operator would type them.
+ * <p>Method: kill -9 of all three under load, two directories deleted; the verbs of the CLI, as an operator would type them.
  */
 @Tag("long")
 @ClusterTest
@@ -43,9 +43,9 @@ class RecoverTest {
         loseAllButOne(run, cluster);
         ClusterNode last = cluster.node("n3");
         Cli cli = cluster.cli();
-        String folder = last.storage().toString();
+        String directory = last.storage().toString();
 
-        JsonObject plan = cli.require("recover", "plan", folder, "-o", "json").json();
+        JsonObject plan = cli.require("recover", "plan", directory, "-o", "json").json();
         assertThat(plan.get("node").getAsString()).isEqualTo("n3");
         assertThat(plan.get("voters_here").getAsJsonArray()).hasSize(1);
         assertThat(plan.get("voters_missing").getAsJsonArray()).hasSize(2);
@@ -53,12 +53,12 @@ class RecoverTest {
                 .startsWith("any entries that only n1, n2 had after entry "
                         + plan.get("index").getAsLong());
 
-        Cli.Result unasked = cli.run("recover", "apply", folder);
+        Cli.Result unasked = cli.run("recover", "apply", directory);
         assertThat(unasked.exitCode()).isEqualTo(6);
         assertThat(unasked.err()).contains("nothing was changed; to confirm, add --yes");
 
         String members = cluster.members();
-        JsonObject done = cli.require("recover", "apply", folder, "--members", members, "--yes", "-o", "json")
+        JsonObject done = cli.require("recover", "apply", directory, "--members", members, "--yes", "-o", "json")
                 .json();
         assertEqual(done, plan, "index", "groups", "series", "hash", "cluster_id");
         assertThat(done.get("new_cluster_id").getAsString())
@@ -66,7 +66,7 @@ class RecoverTest {
         assertThat(Path.of(done.get("copy").getAsString())).isDirectory();
         assertThat(done.get("restore_commands").getAsJsonArray()).hasSize(2);
 
-        Cli.Result again = cli.run("recover", "apply", folder, "--members", members, "--yes");
+        Cli.Result again = cli.run("recover", "apply", directory, "--members", members, "--yes");
         assertThat(again.exitCode()).isEqualTo(6);
         assertThat(again.err()).contains("was recovered before");
 
@@ -91,10 +91,10 @@ class RecoverTest {
             node.kill();
         }
         ClusterNode last = cluster.node("n3");
-        String folder = last.storage().toString();
+        String directory = last.storage().toString();
 
         JsonObject done = cluster.cli()
-                .require("recover", "apply", folder, "--yes", "-o", "json")
+                .require("recover", "apply", directory, "--yes", "-o", "json")
                 .json();
         String command = done.get("start_command").getAsString();
         NodeProcess alone =
@@ -123,16 +123,16 @@ class RecoverTest {
         down.kill();
         cluster.leader();
         Cli cli = cluster.cli();
-        String folder = down.storage().toString();
+        String directory = down.storage().toString();
 
-        Cli.Result plan = cli.require("recover", "plan", folder, "-o", "json");
+        Cli.Result plan = cli.require("recover", "plan", directory, "-o", "json");
         assertThat(plan.json().get("voters_answering").getAsJsonArray())
                 .extracting(JsonElement::getAsString)
                 .containsExactly("n1", "n2");
         assertThat(plan.json().get("answers").getAsJsonArray()).hasSize(3);
         assertThat(plan.err()).contains("the cluster is running: n1 answers; n2 answers");
 
-        Cli.Result refused = cli.run("recover", "apply", folder, "--yes");
+        Cli.Result refused = cli.run("recover", "apply", directory, "--yes");
 
         assertThat(refused.exitCode()).isEqualTo(6);
         String clusterId = plan.json().get("cluster_id").getAsString();
@@ -142,13 +142,13 @@ class RecoverTest {
         cluster.awaitEqualStates();
 
         down.kill();
-        cli.require("recover", "apply", folder, "--yes", "--force", clusterId);
+        cli.require("recover", "apply", directory, "--yes", "--force", clusterId);
     }
 
     @Tag("long")
     @Test
     void treatsUnreachableNodesAsAlive(TestRun run) throws Exception {
-        Certificates certificates = Certificates.make(run.folder("certificates"), "node");
+        Certificates certificates = Certificates.make(run.directory("certificates"), "node");
         String certificate = certificates.certificate("node").toString();
         String key = certificates.key("node").toString();
         TestCluster cluster = run.cluster()
@@ -160,9 +160,9 @@ class RecoverTest {
         ClusterNode down = cluster.node("n3");
         down.kill();
         Cli cli = cluster.cli();
-        String folder = down.storage().toString();
+        String directory = down.storage().toString();
 
-        Cli.Result unasked = cli.run("recover", "apply", folder, "--yes");
+        Cli.Result unasked = cli.run("recover", "apply", directory, "--yes");
         assertThat(unasked.exitCode()).isEqualTo(6);
         assertThat(unasked.err())
                 .contains("the cluster may be running: n1 is listening, but cannot be queried: ", "pass --tls-ca-file");
@@ -171,7 +171,7 @@ class RecoverTest {
                         "QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
                 .with("QUORUMGATE_TLS_CERT_FILE", certificate)
                 .with("QUORUMGATE_TLS_KEY_FILE", key)
-                .run("recover", "apply", folder, "--yes");
+                .run("recover", "apply", directory, "--yes");
         assertThat(asked.exitCode()).isEqualTo(6);
         assertThat(asked.err()).contains("the cluster is running: n1 answers; n2 answers");
     }
@@ -179,7 +179,7 @@ class RecoverTest {
     /** As when the machines of the others came back with new disks, and started their nodes. */
     @Tag("long")
     @Test
-    void refusesEmptyFoldersInPlaceOfFormerMembers(TestRun run) throws Exception {
+    void refusesEmptyDirectoriesInPlaceOfFormerMembers(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         cluster.leader().gateway().push("/job/a", "m 1\n");
         cluster.awaitEqualStates();
@@ -187,7 +187,7 @@ class RecoverTest {
             node.kill();
         }
         for (String name : List.of("n1", "n2")) {
-            Folders.delete(cluster.node(name).storage());
+            Directories.delete(cluster.node(name).storage());
             cluster.node(name).start();
         }
         cluster.node("n1").log().awaitSaying("bootstrap is waiting for n3 to respond");
@@ -199,11 +199,11 @@ class RecoverTest {
     @Test
     void doesNotTouchARunningNode(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
-        String folder = cluster.node("n1").storage().toString();
+        String directory = cluster.node("n1").storage().toString();
 
         for (List<String> command : List.of(List.of("recover", "plan"), List.of("recover", "apply", "--yes"))) {
             Cli.Result refused = cluster.cli()
-                    .run(Stream.concat(command.stream(), Stream.of(folder)).toArray(String[]::new));
+                    .run(Stream.concat(command.stream(), Stream.of(directory)).toArray(String[]::new));
             assertThat(refused.exitCode()).isEqualTo(6);
             assertThat(refused.err())
                     .contains("is in use by process "
@@ -215,7 +215,7 @@ class RecoverTest {
 
     @Tag("long")
     @Test
-    void printsEachFolderInEachFormat(TestRun run) throws Exception {
+    void printsEachDirectoryInEachFormat(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         cluster.leader().gateway().push("/job/a", "m 1\n");
         cluster.awaitEqualStates();
@@ -223,13 +223,13 @@ class RecoverTest {
             node.kill();
         }
         Cli cli = cluster.cli();
-        List<String> folders =
+        List<String> directories =
                 cluster.all().stream().map(node -> node.storage().toString()).toList();
 
-        String table = plan(cli, folders, "table").out();
-        assertThat(table).contains("best ", "FOLDER ").contains(folders);
-        assertThat(plan(cli, folders, "yaml").out()).contains("folders:\n- folder: ");
-        Cli.Result json = plan(cli, folders, "json");
+        String table = plan(cli, directories, "table").out();
+        assertThat(table).contains("best ", "FOLDER ").contains(directories);
+        assertThat(plan(cli, directories, "yaml").out()).contains("folders:\n- folder: ");
+        Cli.Result json = plan(cli, directories, "json");
         assertThat(json.json().get("folders").getAsJsonArray()).hasSize(3);
         assertThat(json.json().get("lost").getAsString()).startsWith("nothing that was acknowledged");
         assertThat(json.err()).contains("start these nodes again instead of recovering");
@@ -237,11 +237,11 @@ class RecoverTest {
         assertThat(cli.run("recover", "plan", "/nowhere").exitCode()).isEqualTo(1);
         assertThat(cli.run("recover", "plan").exitCode()).isEqualTo(2);
         Files.delete(cluster.node("n1").storage().resolve("identity"));
-        assertThat(cli.run("recover", "plan", folders.get(0)).exitCode()).isEqualTo(1);
+        assertThat(cli.run("recover", "plan", directories.get(0)).exitCode()).isEqualTo(1);
     }
 
-    private static Cli.Result plan(Cli cli, List<String> folders, String format) throws Exception {
-        return cli.require(Stream.of(List.of("recover", "plan", "-o", format), folders)
+    private static Cli.Result plan(Cli cli, List<String> directories, String format) throws Exception {
+        return cli.require(Stream.of(List.of("recover", "plan", "-o", format), directories)
                 .flatMap(List::stream)
                 .toArray(String[]::new));
     }
@@ -255,8 +255,8 @@ class RecoverTest {
             node.kill();
         }
         scenario.end();
-        Folders.delete(cluster.node("n1").storage());
-        Folders.delete(cluster.node("n2").storage());
+        Directories.delete(cluster.node("n1").storage());
+        Directories.delete(cluster.node("n2").storage());
     }
 
     private static void restoreTheOthers(TestCluster cluster, String file, String members) throws Exception {

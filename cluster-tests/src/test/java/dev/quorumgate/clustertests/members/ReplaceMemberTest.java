@@ -69,7 +69,7 @@ class ReplaceMemberTest {
         ClusterNode old = cluster.followers().get(0);
         old.kill();
         cluster.forget(old);
-        ClusterNode coming = cluster.joinAt(old.address(), run.folder("empty"), old.name());
+        ClusterNode coming = cluster.joinAt(old.address(), run.directory("empty"), old.name());
         coming.start();
         coming.log().awaitSaying("quorumgate member replace " + old.name());
         Scenario scenario = Scenario.begin(run, cluster);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.nio.file.Files;
@@ -21,13 +21,13 @@ class SameFlagsTest {
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
     void aBackupIsRestoredOnlyIfNoMemberHasData(int nodes, TestRun run) throws Exception {
-        Path backup = run.folder("backups").resolve("saved.qgb");
+        Path backup = run.directory("backups").resolve("saved.qgb");
         TestCluster source = run.cluster().nodes(1).start();
         assertThat(source.leader().gateway().push("/job/saved", "a 1\n").status())
                 .isEqualTo(200);
         source.cli().require("backup", "save", backup.toString());
         source.leader().kill();
-        Folders.delete(source.node("n1").storage());
+        Directories.delete(source.node("n1").storage());
 
         TestCluster cluster = run.cluster()
                 .nodes(nodes)
@@ -38,7 +38,7 @@ class SameFlagsTest {
         Files.delete(backup);
         if (nodes > 1) {
             first.kill();
-            Folders.delete(first.storage());
+            Directories.delete(first.storage());
             first.start();
             first.log().awaitSaying("is waiting to be added");
             cluster.cli().require("member", "replace", "n1", "--wait=60s");
@@ -52,8 +52,8 @@ class SameFlagsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"missing.qgb", "damaged.qgb"})
-    void aBadBackupStopsTheStartAndLeavesTheFolderNew(String name, TestRun run) throws Exception {
-        Path file = Files.writeString(run.folder("backups").resolve("damaged.qgb"), "no backup")
+    void aBadBackupStopsTheStartAndLeavesTheDirectoryNew(String name, TestRun run) throws Exception {
+        Path file = Files.writeString(run.directory("backups").resolve("damaged.qgb"), "no backup")
                 .resolveSibling(name);
         ClusterNode node = run.cluster()
                 .nodes(1)

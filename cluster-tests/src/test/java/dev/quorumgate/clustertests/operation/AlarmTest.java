@@ -99,7 +99,7 @@ class AlarmTest {
         DamagedFiles.changeByte(table, Files.size(table) / 3);
 
         Cli.Result backup = cli.run(
-                "backup", "save", run.folder("backups").resolve("all.qgb").toString());
+                "backup", "save", run.directory("backups").resolve("all.qgb").toString());
 
         assertThat(backup.exitCode()).as(backup.toString()).isNotZero();
         assertAlarm(cli, "n1", "CORRUPT");
@@ -162,7 +162,7 @@ class AlarmTest {
         cli.require("snapshot", "create");
         Path table = DamagedFiles.newest(damaged.storage().resolve("raft"), ".*\\.sst");
         DamagedFiles.changeByte(table, Files.size(table) / 3);
-        String file = run.folder("backups").resolve("all.qgb").toString();
+        String file = run.directory("backups").resolve("all.qgb").toString();
         assertThat(cli.run("backup", "save", "--from", damaged.name(), file).exitCode())
                 .isNotZero();
         assertAlarm(cli, damaged.name(), "CORRUPT");
@@ -178,7 +178,7 @@ class AlarmTest {
         broken.process().stop();
         cluster.forget(broken);
         Cli cli = cluster.cli();
-        ClusterNode fresh = cluster.joinAt(broken.address(), run.folder("empty"), broken.name());
+        ClusterNode fresh = cluster.joinAt(broken.address(), run.directory("empty"), broken.name());
         fresh.start();
 
         cli.require("member", "replace", broken.name(), "--wait", "60s");

@@ -239,7 +239,7 @@ class AlertsTest {
         cli.require("snapshot", "create");
         Path table = DamagedFiles.newest(damaged.storage().resolve("raft"), ".*\\.sst");
         DamagedFiles.changeByte(table, Files.size(table) / 3);
-        String file = run.folder("backups").resolve("all.qgb").toString();
+        String file = run.directory("backups").resolve("all.qgb").toString();
         assertThat(cli.run("backup", "save", file, "--from=" + damaged.name()).exitCode())
                 .isNotZero();
 
@@ -255,7 +255,7 @@ class AlertsTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void runbooksForExpiringCertificatesAndAnImportedFailure(TestRun run) throws Exception {
-        Certificates certificates = Certificates.make(run.folder("tls"), "operator");
+        Certificates certificates = Certificates.make(run.directory("tls"), "operator");
         Map<String, String> environment = Map.of(
                 "QUORUMGATE_CLUSTER_TLS_CERT_FILE",
                 certificates.certificate(ComposedCluster.NODE).toString(),

@@ -32,11 +32,11 @@ class CipherOrderTest {
     @CsvSource({"1, '', " + CHACHA20, "4, '', " + AES, "1, ChaCha20-Poly1305, " + AES})
     void prefersChaCha20OnlyWithoutC2(int compilerLevel, String disabled, String preferred, TestRun run)
             throws Exception {
-        Certificates tls = Certificates.make(run.folder("tls"), "n1");
+        Certificates tls = Certificates.make(run.directory("tls"), "n1");
         Path webConfig = Files.writeString(
-                run.folder("tls").resolve("web.yml"), "tls_server_config: {cert_file: n1.crt, key_file: n1.key}\n");
+                run.directory("tls").resolve("web.yml"), "tls_server_config: {cert_file: n1.crt, key_file: n1.key}\n");
         Path security =
-                Files.writeString(run.folder("tls").resolve("java.security"), "jdk.tls.disabledAlgorithms=" + disabled);
+                Files.writeString(run.directory("tls").resolve("java.security"), "jdk.tls.disabledAlgorithms=" + disabled);
         String options = "-XX:TieredStopAtLevel=" + compilerLevel + " -Djava.security.properties=" + security;
         String otlp = "127.0.0.1:" + FreePorts.take();
         ClusterNode node = run.cluster()
@@ -68,9 +68,9 @@ class CipherOrderTest {
     @Test
     @Tag("long")
     void prefersAesIfTheWebConfigurationListsCipherSuites(TestRun run) throws Exception {
-        Certificates.make(run.folder("tls"), "n1");
+        Certificates.make(run.directory("tls"), "n1");
         Path webConfig = Files.writeString(
-                run.folder("tls").resolve("web.yml"),
+                run.directory("tls").resolve("web.yml"),
                 "tls_server_config: {cert_file: n1.crt, key_file: n1.key,"
                         + " cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}\n");
         ClusterNode node = run.cluster()

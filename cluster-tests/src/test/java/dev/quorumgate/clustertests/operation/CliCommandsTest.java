@@ -106,8 +106,8 @@ class CliCommandsTest {
                         "STORAGE/none"));
     }
 
-    /** @param id of the cluster that the folder belongs to, whose majority is there */
-    private static List<Command> onAFolder(String id) {
+    /** @param id of the cluster that the directory belongs to, whose majority is there */
+    private static List<Command> onADirectory(String id) {
         return List.of(
                 new Command("recover plan STORAGE", "(?s)FOLDER +NODE .*STORAGE +n1 ", "folders/0/node", "n1"),
                 new Command("recover apply STORAGE --dry-run --force " + id, "new members +n1=", "groups", "1"));
@@ -116,8 +116,8 @@ class CliCommandsTest {
     @BeforeAll
     void startAll(TestRun run) throws Exception {
         cluster = run.cluster().start();
-        storage = run.folder("restored").toString();
-        backup = run.folder("backups").resolve("a.qgb").toString();
+        storage = run.directory("restored").toString();
+        backup = run.directory("backups").resolve("a.qgb").toString();
         Cli cli = cluster.cli();
         assertThat(cli.runWith(INPUT, "push", "-", "--job", "etl", "-g", "zone=eu")
                         .exitCode())
@@ -159,9 +159,9 @@ class CliCommandsTest {
 
     @Tag("long")
     @Test
-    void onAFolder(TestRun run) throws Exception {
+    void onADirectory(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
-        storage = run.folder("data").toString();
+        storage = run.directory("data").toString();
         NodeProcess node = run.node(
                 "alone",
                 List.of(
@@ -180,7 +180,7 @@ class CliCommandsTest {
                 .json()
                 .get("cluster_id")
                 .getAsString();
-        for (Command command : onAFolder(id)) {
+        for (Command command : onADirectory(id)) {
             assertSaysTheSameInEachFormat(cli, command);
         }
     }

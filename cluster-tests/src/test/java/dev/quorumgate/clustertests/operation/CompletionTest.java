@@ -93,7 +93,7 @@ class CompletionTest {
 
     private static Path script(TestRun run, String shell) throws Exception {
         String text = Cli.of(run, List.of()).require("completion", shell).out();
-        return Files.writeString(run.folder("scripts").resolve("quorumgate." + shell), text);
+        return Files.writeString(run.directory("scripts").resolve("quorumgate." + shell), text);
     }
 
     private static List<String> bash(Path script, String... words) throws Exception {

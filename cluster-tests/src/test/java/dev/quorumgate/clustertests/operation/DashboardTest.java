@@ -26,7 +26,7 @@ class DashboardTest {
         node.gateway().push("/job/etl/shard/120", "rows 1\n");
         node.gateway().get("/ping/job/backup/1");
         Path configuration = Files.writeString(
-                run.folder("prometheus").resolve("prometheus.yml"),
+                run.directory("prometheus").resolve("prometheus.yml"),
                 "scrape_configs: [{job_name: quorumgate, honor_labels: true, scrape_interval: 1s, static_configs: [{targets: ['%s']}]}]"
                         .formatted(node.address().http()));
         Prometheus prometheus = Prometheus.start(

@@ -51,7 +51,7 @@ class DoctorTest {
     @Test
     void findsNothingToRepairInAHealthyCluster(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(3).start();
-        Path file = Files.writeString(run.folder("prometheus").resolve("prometheus.yml"), SCRAPES);
+        Path file = Files.writeString(run.directory("prometheus").resolve("prometheus.yml"), SCRAPES);
         String http = cluster.leader().gateway().url();
 
         JsonObject report = cluster.cli()
@@ -81,7 +81,7 @@ class DoctorTest {
     void warnsIfTheAdminPortBypassesAuthentication(String host, boolean hasUsers, boolean warns, TestRun run)
             throws Exception {
         int port = FreePorts.take();
-        Path web = Files.writeString(run.folder("web").resolve("web.yml"), hasUsers ? USERS : "{}");
+        Path web = Files.writeString(run.directory("web").resolve("web.yml"), hasUsers ? USERS : "{}");
         ClusterNode node = run.cluster()
                 .flags("--admin.listen-address=" + host + ":" + port, "--web.config.file=" + web, "--web.public-health")
                 .startSingle("n1");
@@ -141,8 +141,8 @@ class DoctorTest {
     @Tag("long")
     @Test
     void reportsALockoutThatTheOperatorHasConfirmed(TestRun run) throws Exception {
-        Path folder = run.folder("web");
-        Path config = Files.writeString(folder.resolve("web.yml"), USERS);
+        Path directory = run.directory("web");
+        Path config = Files.writeString(directory.resolve("web.yml"), USERS);
         TestCluster cluster = run.cluster()
                 .nodes(2)
                 .flagsOf("n1", "--web.config.file=" + config)
@@ -180,7 +180,7 @@ class DoctorTest {
                 "other",
                 List.of(
                         "--web.listen-address=" + http,
-                        "--storage.path=" + run.folder("other"),
+                        "--storage.path=" + run.directory("other"),
                         "--cluster.initial-members=other=" + member));
         other.start();
         other.log().awaitSaying("is ready");
@@ -203,7 +203,7 @@ class DoctorTest {
     @Test
     void checksAPrometheusFileWithoutAReachableNode(TestRun run) throws Exception {
         Path file = Files.writeString(
-                run.folder("prometheus").resolve("prometheus.yml"), SCRAPES.replace("honor_labels: true", ""));
+                run.directory("prometheus").resolve("prometheus.yml"), SCRAPES.replace("honor_labels: true", ""));
 
         Cli.Result result = Cli.of(run, List.of("127.0.0.1:9")).run("doctor", "--scrape-config=" + file);
 
@@ -221,10 +221,10 @@ class DoctorTest {
     @Tag("long")
     @Test
     void reportsACertificateThatPreventsARestart(TestRun run) throws Exception {
-        Path folder = run.folder("web");
-        Certificates certificates = Certificates.make(folder, "web");
+        Path directory = run.directory("web");
+        Certificates certificates = Certificates.make(directory, "web");
         Path config = Files.writeString(
-                folder.resolve("web.yml"), "tls_server_config: {cert_file: web.crt, key_file: web.key}\n");
+                directory.resolve("web.yml"), "tls_server_config: {cert_file: web.crt, key_file: web.key}\n");
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .flags("--web.config.file=" + config, "--web.public-health=false")

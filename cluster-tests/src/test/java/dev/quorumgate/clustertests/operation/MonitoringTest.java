@@ -109,14 +109,14 @@ class MonitoringTest {
 
     @Test
     void theGuidesConfigurationIsValid(TestRun run) throws Exception {
-        Path folder = run.folder("prometheus");
-        Files.copy(ALERTS, folder.resolve("alerts.yml"));
+        Path directory = run.directory("prometheus");
+        Files.copy(ALERTS, directory.resolve("alerts.yml"));
 
         for (int jobs : List.of(OPEN_JOBS, JOBS_WITH_PASSWORD)) {
             succeeds(
                     "check",
                     "config",
-                    Files.writeString(folder.resolve("prometheus.yml"), example(jobs))
+                    Files.writeString(directory.resolve("prometheus.yml"), example(jobs))
                             .toString());
         }
     }
@@ -156,7 +156,7 @@ class MonitoringTest {
         succeeds(
                 "check",
                 "rules",
-                Files.write(run.folder("dashboard").resolve("rules.yml"), rules).toString());
+                Files.write(run.directory("dashboard").resolve("rules.yml"), rules).toString());
         assertThat(dashboard.json().get("schemaVersion").getAsInt()).isGreaterThanOrEqualTo(41);
         Set<Integer> ids = new TreeSet<>();
         for (JsonObject panel : dashboard.panels()) {
@@ -201,7 +201,7 @@ class MonitoringTest {
                 .require(
                         "backup",
                         "save",
-                        run.folder("backups").resolve("all.qgb").toString(),
+                        run.directory("backups").resolve("all.qgb").toString(),
                         "--from=n2");
         // Prometheus may discover its targets seconds apart, and an increase needs an earlier sample.
         Waiting.until(
@@ -240,8 +240,8 @@ class MonitoringTest {
         private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
         static Watched start(TestRun run) throws Exception {
-            Certificates certificates = Certificates.make(run.folder("tls"), "n1", "n2", "n3", "operator");
-            Path webConfig = Files.writeString(run.folder("web").resolve("web.yml"), "basic_auth_users: {}\n");
+            Certificates certificates = Certificates.make(run.directory("tls"), "n1", "n2", "n3", "operator");
+            Path webConfig = Files.writeString(run.directory("web").resolve("web.yml"), "basic_auth_users: {}\n");
             TestCluster.Builder builder = run.cluster()
                     .flags(
                             "--raft.snapshot-entries=10",
@@ -255,7 +255,7 @@ class MonitoringTest {
                         "--cluster.tls-key-file=" + certificates.key(name),
                         "--cluster.tls-ca-file=" + certificates.ca());
             }
-            long free = Files.getFileStore(run.folder("tls")).getUsableSpace();
+            long free = Files.getFileStore(run.directory("tls")).getUsableSpace();
             builder.flagsOf("n3", "--storage.reserve=" + 2 * free);
             TestCluster cluster = SampleJobs.start(run, builder, 0);
             Cli cli = cluster.cli()
@@ -273,9 +273,9 @@ class MonitoringTest {
         /** Starts a Prometheus with scrape jobs of the guide. The node n1 takes the place of the load balancer. */
         Prometheus prometheus(int jobs) throws Exception {
             String name = "prometheus-" + jobs;
-            Path folder = run.folder(name);
+            Path directory = run.directory(name);
             Files.writeString(
-                    folder.resolve("alerts.yml"),
+                    directory.resolve("alerts.yml"),
                     AlertRules.shipped()
                             .with("for: 26h", "for: 1m")
                             .with("> 26 * 3600", "> 1")
@@ -285,7 +285,7 @@ class MonitoringTest {
                             .with("[15m:]) > 4", "[15m:]) > 100")
                             .fasterBy(30)
                             .text());
-            Path password = Files.writeString(folder.resolve("password"), PASSWORD + "\n");
+            Path password = Files.writeString(directory.resolve("password"), PASSWORD + "\n");
             String text = example(jobs)
                     .replace("/etc/prometheus/quorumgate.password", password.toString())
                     .replace("balancer:9091", cluster.node("n1").address().http());
@@ -294,14 +294,14 @@ class MonitoringTest {
                         "host" + i + ":9091", cluster.node("n" + i).address().http());
             }
             Path configuration = Files.writeString(
-                    folder.resolve("prometheus.yml"),
+                    directory.resolve("prometheus.yml"),
                     "global: {scrape_interval: 2s, evaluation_interval: 1s}\n" + text);
             return Prometheus.start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
         }
 
         /** The findings about the configuration of a Prometheus that was started. */
         String doctor(int jobs) throws Exception {
-            Path file = run.folder("prometheus-" + jobs).resolve("prometheus.yml");
+            Path file = run.directory("prometheus-" + jobs).resolve("prometheus.yml");
             return cli.run("doctor", "--scrape-config=" + file, "--output=json").out();
         }
 

@@ -145,7 +145,7 @@ class TeamAlertsTest {
                 .forEach(group -> group.getOrDefault("rules", List.of())
                         .removeIf(
                                 rule -> !advice.contains("`" + rule.getOrDefault("alert", rule.get("record")) + "`")));
-        Path directory = run.folder("prometheus");
+        Path directory = run.directory("prometheus");
         Files.writeString(directory.resolve("alerts.yml"), new Yaml().dump(alerts));
         Path configuration = Files.writeString(directory.resolve("prometheus.yml"), """
                 global: {scrape_interval: 2s, evaluation_interval: 2s}
@@ -213,14 +213,14 @@ class TeamAlertsTest {
         String route = example("Route the alerts")
                 .replace("https://chat.example.org", webhook)
                 .replace("route:\n", "route:\n  group_wait: 1s\n");
-        Path folder = run.folder("alertmanager");
+        Path directory = run.directory("alertmanager");
         String address = "127.0.0.1:" + FreePorts.take();
         run.process(
                         "alertmanager",
                         List.of(
                                 "prometheus-alertmanager",
-                                "--config.file=" + Files.writeString(folder.resolve("alertmanager.yml"), route),
-                                "--storage.path=" + folder,
+                                "--config.file=" + Files.writeString(directory.resolve("alertmanager.yml"), route),
+                                "--storage.path=" + directory,
                                 "--cluster.listen-address=",
                                 "--web.listen-address=" + address))
                 .start();
@@ -229,9 +229,9 @@ class TeamAlertsTest {
     }
 
     private static void startPrometheus(TestRun run, TestCluster cluster, String alertmanager) throws Exception {
-        Path folder = run.folder("prometheus");
-        Files.writeString(folder.resolve("alerts.yml"), fastAlerts());
-        Path configuration = Files.writeString(folder.resolve("prometheus.yml"), """
+        Path directory = run.directory("prometheus");
+        Files.writeString(directory.resolve("alerts.yml"), fastAlerts());
+        Path configuration = Files.writeString(directory.resolve("prometheus.yml"), """
     global: {scrape_interval: 2s, evaluation_interval: 2s}
     rule_files: [alerts.yml]
     %s

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * Goal: with TLS, only nodes and operators with a valid certificate have access, both logs explain a refusal, and
  * certificates and authorities can be replaced during operation.
  *
- * <p>Method: three nodes, each with its own folder of files, which are replaced under load; nodes and operators with valid
+ * <p>Method: three nodes, each with its own directory of files, which are replaced under load; nodes and operators with valid
  * certificates, with those of another authority, with expired ones, and without any.
  */
 @ClusterTest
@@ -44,8 +44,8 @@ public class TlsClusterTest {
     @Test
     @Tag("long")
     void replacesCertificatesAndAuthoritiesUnderLoad(TestRun run) throws Exception {
-        Certificates old = Certificates.make(run.folder("old"), "n1", "n2", "n3", "olga");
-        Certificates next = Certificates.make(run.folder("next"), "n1", "n2", "n3", "olga");
+        Certificates old = Certificates.make(run.directory("old"), "n1", "n2", "n3", "olga");
+        Certificates next = Certificates.make(run.directory("next"), "n1", "n2", "n3", "olga");
         TestCluster.Builder builder = run.cluster().flags("--shutdown.delay=1s");
         for (String name : NAMES) {
             give(run, name, old);
@@ -88,10 +88,10 @@ public class TlsClusterTest {
     @Tag("long")
     @Test
     void refusesBadCertificatesAndBothLogsSayWhy(TestRun run) throws Exception {
-        Certificates members = Certificates.make(run.folder("members"), "n1", "n2", "n3", "n4");
-        Certificates operators = Certificates.make(run.folder("operators"), "n1", "n2", "n3", "n4", "olga");
+        Certificates members = Certificates.make(run.directory("members"), "n1", "n2", "n3", "n4");
+        Certificates operators = Certificates.make(run.directory("operators"), "n1", "n2", "n3", "n4", "olga");
         operators.add(-1, "expired");
-        Certificates strange = Certificates.make(run.folder("strange"), "n2", "olga");
+        Certificates strange = Certificates.make(run.directory("strange"), "n2", "olga");
         TestCluster cluster = secured(run, members, operators);
         Cli olga = operator(cluster, operators, "olga");
 
@@ -195,7 +195,7 @@ public class TlsClusterTest {
     @Tag("long")
     @Test
     void refusesToStartWithAnUnusableCertificate(TestRun run) throws Exception {
-        Certificates expired = Certificates.make(run.folder("expired"), "n2");
+        Certificates expired = Certificates.make(run.directory("expired"), "n2");
         expired.add(-1, "n1");
         give(run, "n1", expired);
         Files.copy(expired.ca(), file(run, "n1", "ca.crt"));
@@ -240,7 +240,7 @@ public class TlsClusterTest {
     @Tag("long")
     @Test
     void theFilesOfTheCommandAreRenewedOneByOneWithoutAnAlarm(TestRun run) throws Exception {
-        Path tls = run.folder("tls");
+        Path tls = run.directory("tls");
         TestCluster cluster =
                 run.cluster().flags(flagsOfPort(run, "all", "cluster", "node")).build();
         Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
@@ -310,7 +310,7 @@ public class TlsClusterTest {
     }
 
     private static Path file(TestRun run, String name, String file) {
-        return run.folder(name + ".tls").resolve(file);
+        return run.directory(name + ".tls").resolve(file);
     }
 
     private static Cli operator(TestCluster cluster, Certificates certificates, String name) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
@@ -100,7 +100,7 @@ class WrongStartTest {
 
             assertThat(good.awaitExit()).isZero();
             assertThat(good.log().lines()).containsExactly("quorumgate serve: the check passed");
-            assertThat(run.folder("data")).isEmptyDirectory();
+            assertThat(run.directory("data")).isEmptyDirectory();
             assertRefuses(
                     bad,
                     "Address already in use",
@@ -111,7 +111,7 @@ class WrongStartTest {
 
     @Test
     void theCheckReportsEveryProblemOfAStart(TestRun run) throws Exception {
-        Path files = run.folder("files");
+        Path files = run.directory("files");
         Path web = Files.writeString(
                 files.resolve("web.yml"), "http_server_config: {headers: {Cache-Control: no-store}}\n");
         NodeProcess check = lone(
@@ -136,7 +136,7 @@ class WrongStartTest {
 
     @Tag("long")
     @Test
-    void theCheckReadsTheDataFolder(TestRun run) throws Exception {
+    void theCheckReadsTheDataDirectory(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         Gateway gateway = new Gateway(address.httpUri());
         NodeProcess node = lone(run, "node", address, "--raft.snapshot-entries=10");
@@ -156,7 +156,7 @@ class WrongStartTest {
         NodeProcess otherName = lone(run, "other-name", address, "--check", "--cluster.node-id=n2");
         otherName.start();
         assertRefuses(otherName, "belongs to node 'n1'");
-        try (Stream<Path> files = Files.walk(run.folder("data").resolve("raft"))) {
+        try (Stream<Path> files = Files.walk(run.directory("data").resolve("raft"))) {
             for (Path table :
                     files.filter(file -> file.toString().endsWith(".sst")).toList()) {
                 Files.write(table, new byte[(int) Files.size(table)]);
@@ -168,7 +168,7 @@ class WrongStartTest {
 
     @Test
     void reportsADamagedFileOfAPushgateway(TestRun run) throws Exception {
-        Path file = Files.write(run.folder("volume").resolve("pg.data"), new byte[] {41, -1, -115, 4});
+        Path file = Files.write(run.directory("volume").resolve("pg.data"), new byte[] {41, -1, -115, 4});
         NodeProcess node = lone(run, "n1", NodeAddress.onLoopback(), "--persistence.file=" + file);
 
         node.start();
@@ -177,7 +177,7 @@ class WrongStartTest {
     }
 
     @Test
-    void reportsTheProcessThatUsesTheDataFolder(TestRun run) throws Exception {
+    void reportsTheProcessThatUsesTheDataDirectory(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         NodeProcess first = lone(run, "first", address);
         first.start();
@@ -191,7 +191,7 @@ class WrongStartTest {
     }
 
     @Test
-    void reportsTheOwnerOfTheDataFolder(TestRun run) throws Exception {
+    void reportsTheOwnerOfTheDataDirectory(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         NodeProcess owner = lone(run, "owner", address);
         owner.start();
@@ -210,8 +210,8 @@ class WrongStartTest {
     }
 
     @Test
-    void reportsThatTheDataFolderIsAFile(TestRun run) throws Exception {
-        Path file = Files.createFile(run.folder("files").resolve("data"));
+    void reportsThatTheDataDirectoryIsAFile(TestRun run) throws Exception {
+        Path file = Files.createFile(run.directory("files").resolve("data"));
         NodeProcess node = lone(run, "n1", NodeAddress.onLoopback(), "--storage.path=" + file);
 
         node.start();
@@ -220,21 +220,21 @@ class WrongStartTest {
     }
 
     @Test
-    void reportsAnUnwritableDataFolder(TestRun run) throws Exception {
-        Path folder = run.folder("locked");
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("r-xr-xr-x"));
-        NodeProcess node = run.nodeWithoutPower("n1", flags(NodeAddress.onLoopback(), folder.resolve("data")));
+    void reportsAnUnwritableDataDirectory(TestRun run) throws Exception {
+        Path directory = run.directory("locked");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("r-xr-xr-x"));
+        NodeProcess node = run.nodeWithoutPower("n1", flags(NodeAddress.onLoopback(), directory.resolve("data")));
 
         node.start();
 
-        assertRefuses(node, "data directory '" + folder + "/data' is not writable for user '", "change its owner");
+        assertRefuses(node, "data directory '" + directory + "/data' is not writable for user '", "change its owner");
     }
 
     @Test
-    void theCheckOfTheConfigurationOnlyWarnsOfAnUnwritableDataFolder(TestRun run) throws Exception {
-        Path folder = run.folder("locked");
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("r-xr-xr-x"));
-        NodeProcess check = run.nodeWithoutPower("check", flags(NodeAddress.onLoopback(), folder, "--check=config"));
+    void theCheckOfTheConfigurationOnlyWarnsOfAnUnwritableDataDirectory(TestRun run) throws Exception {
+        Path directory = run.directory("locked");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("r-xr-xr-x"));
+        NodeProcess check = run.nodeWithoutPower("check", flags(NodeAddress.onLoopback(), directory, "--check=config"));
 
         check.start();
 
@@ -243,7 +243,7 @@ class WrongStartTest {
                 .hasSize(2)
                 .first()
                 .asString()
-                .contains("warning: data directory '" + folder + "' is not writable");
+                .contains("warning: data directory '" + directory + "' is not writable");
     }
 
     @Test
@@ -277,7 +277,7 @@ class WrongStartTest {
         TestCluster cluster = run.cluster().start();
         ClusterNode wiped = cluster.followers().get(0);
         wiped.process().stop();
-        Folders.delete(wiped.storage());
+        Directories.delete(wiped.storage());
 
         wiped.start();
 
@@ -290,9 +290,9 @@ class WrongStartTest {
         assertThat(cluster.leader().gateway().push("/job/a", "m 1\n").status()).isEqualTo(200);
     }
 
-    /** A single node. All nodes of a test share one data folder unless a flag says otherwise. */
+    /** A single node. All nodes of a test share one data directory unless a flag says otherwise. */
     private static NodeProcess lone(TestRun run, String name, NodeAddress address, String... flags) {
-        return run.node(name, flags(address, run.folder("data"), flags));
+        return run.node(name, flags(address, run.directory("data"), flags));
     }
 
     private static NodeProcess member(TestRun run, String name, NodeAddress address, String members) {
@@ -302,7 +302,7 @@ class WrongStartTest {
                         "--cluster.node-id=" + name,
                         members,
                         "--web.listen-address=" + address.http(),
-                        "--storage.path=" + run.folder(name)));
+                        "--storage.path=" + run.directory(name)));
     }
 
     /** The usual flags, but for those that {@code more} has. */

@@ -59,7 +59,7 @@ class ProxiedPagesTest {
     @Tag("long")
     @Test
     void asksForThePasswordOnce(TestRun run) throws Exception {
-        Path config = Files.writeString(run.folder("web").resolve("web.yml"), WEB_CONFIG);
+        Path config = Files.writeString(run.directory("web").resolve("web.yml"), WEB_CONFIG);
         NodeAddress address = start(run, List.of("--web.config.file=" + config));
         String open = address.httpUri().toString();
         String url = open.replace("http://", "http://alice:secret@");
@@ -108,7 +108,7 @@ class ProxiedPagesTest {
                                                 "--web.listen-address=" + address.http(),
                                                 "--cluster.listen-address=" + address.raft(),
                                                 "--admin.listen-address=" + address.admin(),
-                                                "--storage.path=" + run.folder("data"),
+                                                "--storage.path=" + run.directory("data"),
                                                 "--web.public-health"),
                                         flags.stream())
                                 .toList())

@@ -16,26 +16,26 @@ import java.util.function.IntConsumer;
 /** Makes pictures of each page, at two widths and in both themes, for people to look at. Started by {@code scripts/screenshots}. */
 final class Screenshots {
     private final Browser browser;
-    private final Path folder;
+    private final Path directory;
 
-    private Screenshots(Browser browser, Path folder) {
+    private Screenshots(Browser browser, Path directory) {
         this.browser = browser;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
      * Makes them.
      *
-     * @param arguments the folder to put them into
+     * @param arguments the directory to put them into
      */
     public static void main(String[] arguments) throws Exception {
-        Path folder = Files.createDirectories(Path.of(arguments[0]));
+        Path directory = Files.createDirectories(Path.of(arguments[0]));
         try (TestRun run = new TestRun(Path.of("screenshots"))) {
             TestCluster cluster = SampleJobs.startWithRuns(
                     run,
                     run.cluster().flags("--web.enable-admin-api", "--web.prometheus-url=https://prometheus.example"));
             ClusterNode shown = cluster.followers().get(0);
-            Screenshots screenshots = new Screenshots(Browser.open(run), folder);
+            Screenshots screenshots = new Screenshots(Browser.open(run), directory);
             String url = shown.gateway().url();
             screenshots.take("runs", url + "/", "tr.job");
             screenshots.take("rules", url + "/rules", ".rules");
@@ -67,13 +67,13 @@ final class Screenshots {
             Gateway gateway = SampleJobs.start(run, run.cluster().nodes(1).flags("--web.enable-admin-api"), 50_000)
                     .leader()
                     .gateway();
-            Screenshots screenshots = new Screenshots(Browser.open(run), folder);
+            Screenshots screenshots = new Screenshots(Browser.open(run), directory);
             screenshots.take("large", gateway.url() + "/", "tr.job");
             screenshots.take("large-search", gateway.url() + "/groups?q=instance=web-17", "tr.group");
             gateway.send("PUT", "/api/v1/admin/wipe", "");
             screenshots.take("first", gateway.url() + "/", ".first");
         }
-        System.out.println("screenshots are in " + folder);
+        System.out.println("screenshots are in " + directory);
     }
 
     private void take(String name, String url, String awaited) throws IOException {
@@ -89,7 +89,7 @@ final class Screenshots {
                 // As high as the page is, so that all of it is seen.
                 Object height = browser.run("return document.documentElement.scrollHeight");
                 resize.accept(Math.min(3000, Integer.parseInt(String.valueOf(height)) + 140));
-                browser.picture(folder.resolve(name + "-" + width + "-" + theme + ".png"));
+                browser.picture(directory.resolve(name + "-" + width + "-" + theme + ".png"));
             }
         }
     }
@@ -103,13 +103,13 @@ final class Screenshots {
             browser.awaitScript();
             browser.click("tr.group:nth-of-type(2) [data-open]");
             browser.await(".opening", "job_rows_total");
-            browser.picture(folder.resolve("opened-desktop-" + theme + ".png"));
+            browser.picture(directory.resolve("opened-desktop-" + theme + ".png"));
             browser.click("tr.group:nth-of-type(2) [data-open]");
             browser.go(url + "/groups?q=job%3D~%22etl.*%22");
             browser.awaitScript();
             browser.click("[data-delete-all]");
             browser.awaitCount("dialog[open]", 1);
-            browser.picture(folder.resolve("question-desktop-" + theme + ".png"));
+            browser.picture(directory.resolve("question-desktop-" + theme + ".png"));
         }
     }
 }

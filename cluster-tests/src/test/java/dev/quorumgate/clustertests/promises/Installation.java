@@ -25,18 +25,18 @@ final class Installation {
             new HttpConnection(address.httpUri().getPort());
     private final List<String> serve;
     private final LoadedCli cli;
-    private final Path folder;
+    private final Path directory;
     private boolean mayHaveRules;
 
-    private Installation(List<String> serve, LoadedCli cli, Path folder) {
+    private Installation(List<String> serve, LoadedCli cli, Path directory) {
         this.serve = serve;
         this.cli = cli;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     static Installation start(TestRun run, String name, Program program, String classPath) throws Exception {
         Installation made =
-                new Installation(program.command(run.temporary(name)), new LoadedCli(classPath), run.folder(name));
+                new Installation(program.command(run.temporary(name)), new LoadedCli(classPath), run.directory(name));
         run.atEnd(made.cli::close);
         run.process(
                         name,
@@ -45,7 +45,7 @@ final class Installation {
                                 "--cluster.initial-members=" + made.address.member("n1"),
                                 "--web.listen-address=" + made.address.http(),
                                 "--web.enable-admin-api",
-                                "--storage.path=" + made.folder.resolve("data"),
+                                "--storage.path=" + made.directory.resolve("data"),
                                 "--shutdown.delay=0s"))
                 .start();
         run.atEnd(made.connection::close);
@@ -74,7 +74,7 @@ final class Installation {
     Reply require(Request request) throws IOException {
         Reply reply = send(request);
         if (reply.status() / 100 != 2) {
-            throw new IOException(folder.getFileName() + " answers " + request + " with " + reply);
+            throw new IOException(directory.getFileName() + " answers " + request + " with " + reply);
         }
         return reply;
     }
@@ -82,8 +82,8 @@ final class Installation {
     /** Runs a command. {@code FILE} has the given content, {@code BACKUP} is another file, and {@code URL} is this node. */
     Cli.Result run(String line, String content) throws IOException, ReflectiveOperationException {
         Map<String, String> placeholders = Map.of(
-                "FILE", Files.writeString(folder.resolve("input"), content).toString(),
-                "BACKUP", folder.resolve("backup.qgb").toString(),
+                "FILE", Files.writeString(directory.resolve("input"), content).toString(),
+                "BACKUP", directory.resolve("backup.qgb").toString(),
                 "URL", address.httpUri().toString());
         mayHaveRules |= line.startsWith("rules apply");
         boolean isOffline = line.matches("version|backup (inspect|verify) .*");

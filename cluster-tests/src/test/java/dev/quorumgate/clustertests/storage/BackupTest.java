@@ -7,7 +7,7 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
@@ -47,7 +47,7 @@ class BackupTest {
         load.awaitMore(100);
         HashesByIndex served = HashesByIndex.watch(run, cluster);
 
-        Path file = run.folder("backups").resolve("a.qgb");
+        Path file = run.directory("backups").resolve("a.qgb");
         for (ClusterNode node : List.of(cluster.leader(), cluster.followers().get(0))) {
             JsonObject saved = saveOneThatAScrapeHasMet(cluster.cli(), file, load, node, served);
             assertThat(saved.get("hash").getAsString())
@@ -69,12 +69,12 @@ class BackupTest {
     void restoresToASingleNode(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         Response before = filled(cluster);
-        Path file = run.folder("backups").resolve("a.qgb");
+        Path file = run.directory("backups").resolve("a.qgb");
         JsonObject saved = cluster.cli()
                 .require("backup", "save", file.toString(), "-o", "json")
                 .json();
         assertThat(saved.get("hash").getAsString()).isEqualTo(before.header("Quorumgate-State-Hash"));
-        Path storage = run.folder("backups").resolve("alone");
+        Path storage = run.directory("backups").resolve("alone");
 
         JsonObject restored = cluster.cli()
                 .require("backup", "restore", file.toString(), "--storage.path=" + storage, "-o", "json")
@@ -102,18 +102,18 @@ class BackupTest {
     void restoresToAllMembersAndRefusesTheOldOnes(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         Response before = filled(cluster);
-        String file = run.folder("backups").resolve("a.qgb").toString();
+        String file = run.directory("backups").resolve("a.qgb").toString();
         Cli cli = cluster.cli();
         cli.require("backup", "save", file);
         for (ClusterNode node : cluster.all()) {
             node.process().stop();
         }
         ClusterNode third = cluster.node("n3");
-        Path old = run.folder("backups").resolve("old-n3");
+        Path old = run.directory("backups").resolve("old-n3");
         Files.move(third.storage(), old);
 
         for (ClusterNode node : cluster.all()) {
-            Folders.delete(node.storage());
+            Directories.delete(node.storage());
             cluster.restore(node, Path.of(file));
         }
         cluster.startAll();
@@ -123,7 +123,7 @@ class BackupTest {
 
         // The third member's old disk comes back.
         third.process().stop();
-        Path restored = run.folder("backups").resolve("restored-n3");
+        Path restored = run.directory("backups").resolve("restored-n3");
         Files.move(third.storage(), restored);
         Files.move(old, third.storage());
         third.start();
@@ -131,14 +131,14 @@ class BackupTest {
         assertThat(String.join("\n", third.log().lastLines(1))).contains("copied or restored from an earlier cluster");
 
         // A second restore of a member that has begun to vote is not let in either: it has forgotten its vote.
-        Folders.delete(third.storage());
+        Directories.delete(third.storage());
         cluster.restore(third, Path.of(file));
         third.start();
         assertThat(third.process().awaitExit()).isEqualTo(1);
         assertThat(String.join("\n", third.log().lastLines(1)))
                 .contains("is known to 'n", "with a different data directory");
 
-        Folders.delete(third.storage());
+        Directories.delete(third.storage());
         Files.move(restored, third.storage());
         third.start();
         cluster.awaitAllReady();
@@ -151,7 +151,7 @@ class BackupTest {
         TestCluster cluster = run.cluster().nodes(1).start();
         filled(cluster);
         Cli cli = cluster.cli();
-        Path file = run.folder("backups").resolve("a.qgb");
+        Path file = run.directory("backups").resolve("a.qgb");
         String name = file.toString();
 
         Cli.Result table = cli.require("backup", "save", name);
@@ -208,7 +208,7 @@ class BackupTest {
         TestCluster.awaitReady(coming);
 
         JsonObject saved = cli.require(
-                        "backup", "save", run.folder("backups").resolve("a.qgb").toString(), "--from=n2", "-o", "json")
+                        "backup", "save", run.directory("backups").resolve("a.qgb").toString(), "--from=n2", "-o", "json")
                 .json();
 
         assertThat(saved.get("node").getAsString()).isEqualTo("n2");
@@ -225,7 +225,7 @@ class BackupTest {
         Response before = filled(cluster);
         cluster.node("n1").kill();
         cluster.node("n2").kill();
-        Path file = run.folder("backups").resolve("a.qgb");
+        Path file = run.directory("backups").resolve("a.qgb");
 
         Cli.Result refused = cluster.cli().run("backup", "save", file.toString());
         assertThat(refused.exitCode()).isEqualTo(5);

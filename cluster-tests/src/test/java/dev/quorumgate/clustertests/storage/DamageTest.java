@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * damage and the solution, and the others continue.
  *
  * <p>Method: one byte of a log segment or snapshot is changed while the node is down. Or its disk, a small file system in
- * memory, is filled under load, or a folder is deleted.
+ * memory, is filled under load, or a directory is deleted.
  */
 @ClusterTest
 class DamageTest {
@@ -66,10 +66,10 @@ class DamageTest {
 
     /** It would go on acknowledging pushes into files that are gone with its process. */
     @Test
-    void aNodeStopsWhenItsDataFolderIsDeleted(TestRun run) throws Exception {
+    void aNodeStopsWhenItsDataDirectoryIsDeleted(TestRun run) throws Exception {
         ClusterNode node = startWithPushes(run, 1);
 
-        Folders.delete(node.storage());
+        Directories.delete(node.storage());
 
         assertThat(node.process().awaitExit()).isEqualTo(LOG_FAILED);
         assertThat(node.log().lines())
@@ -238,21 +238,21 @@ class DamageTest {
 
     /** Files that are open stay usable; the node notices with the next one that it makes. */
     private static void loseAndFindAgain(
-            Path folder, Set<Integer> exitCodes, String reason, ClusterNode victim, TestRun run, TestCluster cluster)
+            Path directory, Set<Integer> exitCodes, String reason, ClusterNode victim, TestRun run, TestCluster cluster)
             throws Exception {
         Scenario scenario = Scenario.begin(run, cluster);
         PushLoad load = scenario.load(cluster.except(victim), BODY_BYTES);
         load.awaitMore(PUSHES);
-        Path elsewhere = folder.resolveSibling("elsewhere");
+        Path elsewhere = directory.resolveSibling("elsewhere");
 
-        Files.move(folder, elsewhere);
+        Files.move(directory, elsewhere);
 
         assertThat(victim.process().awaitExit()).isIn(exitCodes);
         assertThat(victim.log().linesOfThisLife())
                 .anyMatch(line -> line.matches(".*this node stops: .*" + reason + ".*"));
         load.awaitMore(PUSHES);
-        Folders.delete(folder);
-        Files.move(elsewhere, folder);
+        Directories.delete(directory);
+        Files.move(elsewhere, directory);
         victim.start();
         TestCluster.awaitReady(victim);
         scenario.endAndCheck();

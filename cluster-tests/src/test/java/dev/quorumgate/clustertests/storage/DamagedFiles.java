@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.storage;
 
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -22,9 +22,9 @@ public final class DamagedFiles {
 
     private DamagedFiles() {}
 
-    /** The file below a folder that was written last of those whose name matches. */
-    public static Path newest(Path folder, String name) throws IOException {
-        return Folders.filesBelow(folder).stream()
+    /** The file below a directory that was written last of those whose name matches. */
+    public static Path newest(Path directory, String name) throws IOException {
+        return Directories.filesBelow(directory).stream()
                 .filter(file -> file.getFileName().toString().matches(name))
                 .max(Comparator.comparing(file -> file.toFile().lastModified()))
                 .orElseThrow();
@@ -77,10 +77,10 @@ public final class DamagedFiles {
         return entries;
     }
 
-    /** What the files below a folder hold. */
-    static Map<Path, String> digests(Path folder) throws Exception {
+    /** What the files below a directory hold. */
+    static Map<Path, String> digests(Path directory) throws Exception {
         Map<Path, String> digests = new TreeMap<>();
-        for (Path file : Folders.filesBelow(folder)) {
+        for (Path file : Directories.filesBelow(directory)) {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file));
             digests.put(file, HexFormat.of().formatHex(digest));
         }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -77,8 +77,8 @@ class FsyncTest {
     @Test
     void syncsEachFileBeforeItsRenameAndTheDirectoryAfterwards(TestRun run) throws Exception {
         assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
-        Path traces = run.folder("traces");
-        Path backups = run.folder("backups");
+        Path traces = run.directory("traces");
+        Path backups = run.directory("backups");
         List<String> tracer = List.of(
                 "strace",
                 "-D",
@@ -102,17 +102,17 @@ class FsyncTest {
                 .command(
                         "backup",
                         "save",
-                        run.folder("saved") + "/manual.qgb",
+                        run.directory("saved") + "/manual.qgb",
                         "--endpoints=" + node.address().admin(),
                         "--timeout=" + Cli.TIMEOUT));
         Shell.require(save);
         Waiting.until(
                 "a scheduled backup exists",
-                () -> Folders.filesBelow(backups).toString().contains(".qgb"));
+                () -> Directories.filesBelow(backups).toString().contains(".qgb"));
         assertThat(node.process().stop()).isZero();
 
         List<String> renamed = new ArrayList<>();
-        for (Path thread : Folders.filesBelow(traces)) {
+        for (Path thread : Directories.filesBelow(traces)) {
             renamed.addAll(checkRenames(Files.readAllLines(thread)));
         }
         run.note("renamed: " + renamed);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the log may be on a separate disk. Method: a mounted file system at the folder {@code raft}, with the files of a new
+ * Goal: the log may be on a separate disk. Method: a mounted file system at the directory {@code raft}, with the files of a new
  * disk.
  */
 @ClusterTest
@@ -40,7 +40,7 @@ class LogDiskTest {
 
         TestCluster.awaitReady(node);
         assertThat(node.gateway().scrapePushed().text()).isEqualTo(stored);
-        Path backup = run.folder("backups").resolve("backup");
+        Path backup = run.directory("backups").resolve("backup");
         cluster.cli().require("backup", "save", backup.toString());
         disk.fill();
         Waiting.until(

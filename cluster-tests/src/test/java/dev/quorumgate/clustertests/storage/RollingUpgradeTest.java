@@ -156,7 +156,7 @@ class RollingUpgradeTest {
     @Test
     void aScheduleThatTheOldVersionStoredComesBackFromTheTrashAndFromItsBackup(TestRun run) throws Exception {
         TestCluster cluster = startWithScheduleOfFormat8(run);
-        String backup = Files.createDirectories(run.folder("backups"))
+        String backup = Files.createDirectories(run.directory("backups"))
                 .resolve("old.qgb")
                 .toString();
         cluster.cli().require("backup", "save", backup);

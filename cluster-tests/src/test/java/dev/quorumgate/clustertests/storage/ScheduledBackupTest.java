@@ -19,15 +19,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: nodes take backups by themselves, and a wiped job comes back from one. Method: real nodes that share a folder. */
+/** Goal: nodes take backups by themselves, and a wiped job comes back from one. Method: real nodes that share a directory. */
 @ClusterTest
 class ScheduledBackupTest {
     @Tag("long")
     @Test
-    void aWipedJobComesBackFromAFolderThatWasMissingAtFirst(TestRun run) throws Exception {
-        Path folder = run.folder("backups").resolve("shared");
+    void aWipedJobComesBackFromADirectoryThatWasMissingAtFirst(TestRun run) throws Exception {
+        Path directory = run.directory("backups").resolve("shared");
         TestCluster cluster = run.cluster()
-                .flags("--backup.path=" + folder, "--backup.interval=1d", "--push.enable-utf8-names")
+                .flags("--backup.path=" + directory, "--backup.interval=1d", "--push.enable-utf8-names")
                 .start();
         Cli cli = cluster.cli();
         Gateway gateway = cluster.followers().get(0).gateway();
@@ -42,27 +42,27 @@ class ScheduledBackupTest {
         assertThat(cli.run("doctor", "-o", "json").out())
                 .contains("scheduled backups fail", "no such file or directory");
 
-        Files.createDirectory(folder);
+        Files.createDirectory(directory);
         for (ClusterNode node : cluster.all()) {
             Waiting.until(
                     "there is a backup",
                     () -> node.gateway().nodeMetrics().valueOf("quorumgate_backup_timestamp_seconds") > 0);
         }
-        assertThat(cli.require("backup", "inspect", folder.toString(), "--rules")
+        assertThat(cli.require("backup", "inspect", directory.toString(), "--rules")
                         .out())
                 .isEqualTo(rules);
         gateway.delete("/job/etl");
         gateway.delete("/job/other");
-        cli.require("backup", "save", folder.resolve("too-late.qgb").toString());
+        cli.require("backup", "save", directory.resolve("too-late.qgb").toString());
         gateway.push("/job/etl", "rows_total 5\n");
         String total = "rows_total{instance=\"\",job=\"etl\"} ";
 
-        assertThat(cli.require("import", folder.toString(), "--job", "etl", "--dry-run")
+        assertThat(cli.require("import", directory.toString(), "--job", "etl", "--dry-run")
                         .out())
                 .contains("would be added to the totals", "the same rules");
         assertThat(gateway.scrapePushed().text()).contains(total + "5\n");
         for (int added : List.of(1, 0)) {
-            assertThat(cli.require("import", folder.toString(), "--job", "etl", "-o", "json")
+            assertThat(cli.require("import", directory.toString(), "--job", "etl", "-o", "json")
                             .json()
                             .get("totals_added")
                             .getAsInt())
@@ -72,7 +72,7 @@ class ScheduledBackupTest {
                     .doesNotContain("job=\"other\"");
         }
         assertThat(gateway.get("/api/v1/metrics").text()).contains("größe.max");
-        assertThat(cli.run("import", folder.toString(), "--job", "typo").exitCode())
+        assertThat(cli.run("import", directory.toString(), "--job", "typo").exitCode())
                 .isEqualTo(3);
     }
 
@@ -82,7 +82,7 @@ class ScheduledBackupTest {
         TestCluster cluster = run.cluster().nodes(1).start();
         ClusterNode node = cluster.node("n1");
         node.gateway().push("/job/etl", "rows 7\n");
-        Path bucket = run.folder("bucket");
+        Path bucket = run.directory("bucket");
         assertThat(upload(node, bucket).exitCode()).isZero();
         Path object = DamagedFiles.newest(bucket, ".*\\.qgb");
         node.gateway().push("/job/etl", "rows 8\nlater 1\n"); // the deletion lets the import revert this push
@@ -98,7 +98,7 @@ class ScheduledBackupTest {
                 .doesNotContain("later");
 
         node.kill();
-        Path failed = run.folder("failed");
+        Path failed = run.directory("failed");
         assertThat(upload(node, failed).exitCode()).isEqualTo(4);
         assertThat(failed).isDirectoryContaining("glob:**.part").isDirectoryNotContaining("glob:**.qgb");
     }

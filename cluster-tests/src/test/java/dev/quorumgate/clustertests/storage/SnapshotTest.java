@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -85,7 +85,7 @@ class SnapshotTest {
     @Test
     void aReceivedSnapshotIsOnDiskBeforeItReplacesTheOthers(TestRun run) throws Exception {
         assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
-        Path trace = run.folder("trace").resolve("calls");
+        Path trace = run.directory("trace").resolve("calls");
         String tracer = "strace -D -f -y -qq --seccomp-bpf -e trace=fsync,/^rename -o " + trace;
         TestCluster cluster = run.cluster()
                 .nodes(1)
@@ -171,7 +171,7 @@ class SnapshotTest {
         TestCluster.awaitReady(away);
 
         scenario.endAndCheck();
-        assertThat(Folders.filesBelow(away.storage().resolve("raft")))
+        assertThat(Directories.filesBelow(away.storage().resolve("raft")))
                 .noneMatch(file -> away.storage().relativize(file).toString().contains("/tmp/"));
     }
 
@@ -259,7 +259,7 @@ class SnapshotTest {
 
     /** From the names of Ratis's segment files, {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
     private static long firstLogIndex(Path storage) throws IOException {
-        return Folders.filesBelow(storage.resolve("raft")).stream()
+        return Directories.filesBelow(storage.resolve("raft")).stream()
                 .map(file -> file.getFileName().toString())
                 .filter(name -> name.matches("log_(inprogress_)?\\d+.*"))
                 .mapToLong(name -> Long.parseLong(name.replaceAll("log_(?:inprogress_)?(\\d+).*", "$1")))

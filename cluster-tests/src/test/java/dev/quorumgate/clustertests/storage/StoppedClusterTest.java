@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Goal: the members that c7911ca1 stopped for good, with a series that contradicts the key of its total, start and serve.
  *
- * <p>Method: their data folders, from {@code record-stopped}, at the recorded addresses. The snapshot of n3 already differs from the others
+ * <p>Method: their data directories, from {@code record-stopped}, at the recorded addresses. The snapshot of n3 already differs from the others
  * in the times of one group and in one total, because the members decided one push differently.
  */
 @ClusterTest
@@ -81,14 +81,14 @@ class StoppedClusterTest {
     }
 
     private static TestCluster recorded(TestRun run) throws Exception {
-        Path folder = run.folder("unpacked");
-        Shell.require(List.of("tar", "-xzf", RECORD.resolve("members.tar.gz").toString(), "-C", folder.toString()));
+        Path directory = run.directory("unpacked");
+        Shell.require(List.of("tar", "-xzf", RECORD.resolve("members.tar.gz").toString(), "-C", directory.toString()));
         String members = Stream.of(1, 2, 3).map(i -> address(i).member("n" + i)).collect(Collectors.joining(","));
         List<ClusterNode> nodes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             String name = "n" + i;
             NodeAddress address = address(i);
-            Path storage = folder.resolve("members").resolve(name);
+            Path storage = directory.resolve("members").resolve(name);
             List<String> flags = List.of(
                     "--cluster.node-id=" + name,
                     "--cluster.initial-members=" + members,

@@ -45,7 +45,7 @@ import org.rocksdb.RocksDB;
  * Goal: an upgrade needs only a restart. A downgrade that cannot work destroys nothing; the node reports what is too new and
  * stops.
  *
- * <p>Method: data folders of earlier versions, from the test resources of the module {@code node}, are started unchanged,
+ * <p>Method: data directories of earlier versions, from the test resources of the module {@code node}, are started unchanged,
  * and with a higher format number.
  */
 @ClusterTest
@@ -68,8 +68,8 @@ class UpgradeTest {
     private final Gateway gateway = new Gateway(address.httpUri());
 
     static List<Path> versions() throws IOException {
-        try (Stream<Path> folders = Files.list(FORMATS)) {
-            return folders.filter(folder -> Files.exists(folder.resolve("data.tar.gz")))
+        try (Stream<Path> directories = Files.list(FORMATS)) {
+            return directories.filter(directory -> Files.exists(directory.resolve("data.tar.gz")))
                     .sorted()
                     .toList();
         }
@@ -87,8 +87,8 @@ class UpgradeTest {
     void opensTheDataOfAnEarlierVersion(Path version, TestRun run) throws Exception {
         Path data = unpacked(version, run);
         // A running node records the newest format at once, which changes the hash.
-        try (RecoverySources folder = RecoverySources.take(List.of(data))) {
-            assertThat("%016x".formatted(folder.plan().best().contents().hash()))
+        try (RecoverySources directory = RecoverySources.take(List.of(data))) {
+            assertThat("%016x".formatted(directory.plan().best().contents().hash()))
                     .isEqualTo(
                             Files.readString(version.resolve("data-hash.txt")).strip());
         }
@@ -142,7 +142,7 @@ class UpgradeTest {
     }
 
     @Test
-    void refusesADataFolderOfANewerVersion(TestRun run) throws Exception {
+    void refusesADataDirectoryOfANewerVersion(TestRun run) throws Exception {
         Path data = unpacked(FORMATS.resolve("v0.1"), run);
         Path identity = data.resolve("identity");
         Files.writeString(identity, Files.readString(identity).replaceFirst("format=\\d+", "format=" + NEWER));
@@ -157,11 +157,11 @@ class UpgradeTest {
     @Tag("long")
     @Test
     void keepsTheMembersOfAnEarlierVersion(TestRun run) throws Exception {
-        Path folder = run.folder("unpacked");
+        Path directory = run.directory("unpacked");
         Path record = FORMATS.resolve("v0.1/members.tar.gz");
-        Shell.require(List.of("tar", "-xzf", record.toString(), "-C", folder.toString()));
+        Shell.require(List.of("tar", "-xzf", record.toString(), "-C", directory.toString()));
         List<Member> members = Stream.of(1, 2, 3)
-                .map(i -> Member.of(run, i, folder.resolve("members/n" + i)))
+                .map(i -> Member.of(run, i, directory.resolve("members/n" + i)))
                 .toList();
 
         for (int start = 0; start < 2; start++) {
@@ -310,13 +310,13 @@ class UpgradeTest {
     }
 
     private static Path unpacked(Path version, TestRun run) throws Exception {
-        Path folder = run.folder("unpacked");
-        Shell.require(List.of("tar", "-xzf", version.resolve("data.tar.gz").toString(), "-C", folder.toString()));
-        return folder.resolve("data");
+        Path directory = run.directory("unpacked");
+        Shell.require(List.of("tar", "-xzf", version.resolve("data.tar.gz").toString(), "-C", directory.toString()));
+        return directory.resolve("data");
     }
 
-    private static Path find(Path folder, String name) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static Path find(Path directory, String name) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.getFileName().toString().matches(name))
                     .findFirst()
                     .orElseThrow();

@@ -1,4 +1,4 @@
-/** The data folder: snapshots, backups, upgrades, and disks that are damaged or full. */
+/** The data directory: snapshots, backups, upgrades, and disks that are damaged or full. */
 @NullMarked
 package dev.quorumgate.clustertests.storage;
 

@@ -135,7 +135,7 @@ final class DiagnoseCalls {
         }
         around.backups()
                 .ifPresent(status -> reply.getBackupsBuilder()
-                        .setPath(status.folder().toString())
+                        .setPath(status.directory().toString())
                         .setIntervalSeconds(status.interval().toSeconds())
                         .setNewestFile(status.newest().map(Path::toString).orElse(""))
                         .setProblem(status.problem().orElse("")));

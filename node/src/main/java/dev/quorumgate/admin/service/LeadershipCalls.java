@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.proto.admin.TransferLeadershipReply;
 import dev.quorumgate.proto.admin.TransferLeadershipRequest;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

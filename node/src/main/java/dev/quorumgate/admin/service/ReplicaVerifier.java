@@ -9,7 +9,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.VerifyReply;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,8 +4,8 @@ import dev.quorumgate.cluster.recovery.BackupRestorer;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.storage.backup.BackupReader;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,35 +13,35 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Restores {@code --backup.restore-from} to the data folder of a node that begins a new cluster. */
+/** Restores {@code --backup.restore-from} to the data directory of a node that begins a new cluster. */
 public final class BootstrapRestore {
     private static final Logger logger = LoggerFactory.getLogger(BootstrapRestore.class);
 
     private BootstrapRestore() {}
 
     /** Restores at once if the node has no other members that could have a cluster already. */
-    public static void runIfAlone(NodeConfig config, DataDirectory folder) throws IOException {
+    public static void runIfAlone(NodeConfig config, DataDirectory directory) throws IOException {
         if (config.cluster().join().isEmpty()
                 && config.cluster().initialMembers().all().size() == 1) {
-            run(config, folder);
+            run(config, directory);
         }
     }
 
     /** Deletes what an interrupted restore has left. It fails instead if the node would then begin without data. */
-    public static void clearInterrupted(NodeConfig config, DataDirectory folder) throws IOException {
-        Path rest = DataLayout.restoring(folder.path());
+    public static void clearInterrupted(NodeConfig config, DataDirectory directory) throws IOException {
+        Path rest = DataLayout.restoring(directory.path());
         if (Files.exists(rest)
                 && config.restoreFrom().isEmpty()
                 && config.cluster().join().isEmpty()
-                && !hasData(folder)) {
-            throw new IOException("a restore to data directory '" + folder.path()
+                && !hasData(directory)) {
+            throw new IOException("a restore to data directory '" + directory.path()
                     + "' was interrupted; repeat it, or delete '" + rest + "' to start without data");
         }
         WorkingCopy.delete(rest);
     }
 
-    private static boolean hasData(DataDirectory folder) throws IOException {
-        return folder.identity().filter(DataDirectory.Identity::hasCluster).isPresent();
+    private static boolean hasData(DataDirectory directory) throws IOException {
+        return directory.identity().filter(DataDirectory.Identity::hasCluster).isPresent();
     }
 
     /** Fails with a message for the operator if this is no backup file. */
@@ -55,9 +55,9 @@ public final class BootstrapRestore {
         }
     }
 
-    /** Does nothing without the flag, or if the folder has data. */
-    public static void run(NodeConfig config, DataDirectory folder) throws IOException {
-        if (config.restoreFrom().isEmpty() || hasData(folder)) {
+    /** Does nothing without the flag, or if the directory has data. */
+    public static void run(NodeConfig config, DataDirectory directory) throws IOException {
+        if (config.restoreFrom().isEmpty() || hasData(directory)) {
             return;
         }
         Path file = config.restoreFrom().get();
@@ -65,9 +65,9 @@ public final class BootstrapRestore {
         requireBackup(file);
         try {
             BackupRestorer restore = cluster.isAlone()
-                    ? BackupRestorer.alone(file, folder.path(), cluster.self())
-                    : BackupRestorer.among(file, folder.path(), cluster.self().name(), cluster.initialMembers());
-            restore.runIn(folder);
+                    ? BackupRestorer.alone(file, directory.path(), cluster.self())
+                    : BackupRestorer.among(file, directory.path(), cluster.self().name(), cluster.initialMembers());
+            restore.runIn(directory);
             logger.atInfo()
                     .addKeyValue("file", file)
                     .addKeyValue("taken", restore.facts().manifest().taken())

@@ -12,14 +12,14 @@ import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.cluster.raft.logfile.RaftFolder;
+import dev.quorumgate.cluster.raft.logfile.RaftDirectory;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.config.MemberListParser;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.FlagDisplayValues;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.NodeId;
-import dev.quorumgate.storage.folder.NodeIdentity;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.NodeId;
+import dev.quorumgate.storage.directory.NodeIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node take part in its cluster, depending on its data folder and its flags: the node creates a cluster with others, returns to its
- * cluster, or joins one. Also marks the data folder when the node is removed.
+ * Makes a node take part in its cluster, depending on its data directory and its flags: the node creates a cluster with others, returns to its
+ * cluster, or joins one. Also marks the data directory when the node is removed.
  */
 public final class ClusterBootstrap {
     private static final Logger logger = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -85,7 +85,7 @@ public final class ClusterBootstrap {
     }
 
     /**
-     * If the data folder may replace a lost one, and other members may know this node, waits for their requests before the node
+     * If the data directory may replace a lost one, and other members may know this node, waits for their requests before the node
      * starts its own cluster. Pushes are held meanwhile.
      */
     public void awaitForeignMembership(ForeignMembership foreignMembership, FlagDisplayValues shown, Consumer<String> progress)
@@ -95,7 +95,7 @@ public final class ClusterBootstrap {
                         || !Member.isLoopback(flags.self().host());
         if (beganEmpty()
                 && isKnownToOthers
-                && !RaftFolder.of(own.folder(), own.clusterId()).showsUse()) {
+                && !RaftDirectory.of(own.directory(), own.clusterId()).showsUse()) {
             progress.accept("bootstrap is waiting for members that may already know this node");
             foreignMembership.await(FOREIGN_REQUEST_TIMEOUT);
         }
@@ -124,7 +124,7 @@ public final class ClusterBootstrap {
         }
     }
 
-    /** Marks the data folder when this node was removed, and passes all faults on. */
+    /** Marks the data directory when this node was removed, and passes all faults on. */
     public NodeFaults markingRemoval(NodeFaults faults) {
         return (fault, detail) -> {
             if (fault == NodeFaults.Fault.REMOVED) {
@@ -163,7 +163,7 @@ public final class ClusterBootstrap {
             }
         }
         ClusterConfiguration members =
-                StoredConfiguration.read(own.folder(), own.clusterId()).orElse(ClusterConfiguration.NONE);
+                StoredConfiguration.read(own.directory(), own.clusterId()).orElse(ClusterConfiguration.NONE);
         Optional<InitialMembers> founders = founders().or(() -> foundersIn(members));
         if (founders.isEmpty()) {
             startRaft(start);
@@ -212,10 +212,10 @@ public final class ClusterBootstrap {
         void start(UUID clusterId) throws IOException;
     }
 
-    /** Marks the folder before Ratis starts. It has the term and the vote of Raft before that. */
+    /** Marks the directory before Ratis starts. It has the term and the vote of Raft before that. */
     private void startRaft(Start start) throws IOException {
         if (!own.get().isUsed()) {
-            RaftFolder.of(own.folder(), own.clusterId()).prepare();
+            RaftDirectory.of(own.directory(), own.clusterId()).prepare();
             own.become(DataDirectory.Identity::used);
         }
         start.start(UUID.fromString(own.clusterId()));

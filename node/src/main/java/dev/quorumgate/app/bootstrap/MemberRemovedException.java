@@ -2,7 +2,7 @@ package dev.quorumgate.app.bootstrap;
 
 import java.io.IOException;
 
-/** The data folder belongs to a removed member. */
+/** The data directory belongs to a removed member. */
 public final class MemberRemovedException extends IOException {
     private static final long serialVersionUID = 1;
 

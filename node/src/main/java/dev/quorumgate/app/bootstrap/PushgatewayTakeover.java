@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.storage.folder.TakeoverMarkerFile;
+import dev.quorumgate.storage.directory.TakeoverMarkerFile;
 import dev.quorumgate.storage.pushgateway.PersistenceFile;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.IOException;
@@ -67,7 +67,7 @@ public final class PushgatewayTakeover {
         return Optional.empty();
     }
 
-    /** A file in a folder that this user may not enter is not missing. */
+    /** A file in a directory that this user may not enter is not missing. */
     private boolean isMissing() {
         return Files.notExists(file) || Files.isDirectory(file);
     }
@@ -97,7 +97,7 @@ public final class PushgatewayTakeover {
         }
     }
 
-    /** Records that the takeover is due. Otherwise a start that fails after it has marked the folder would be the last chance. */
+    /** Records that the takeover is due. Otherwise a start that fails after it has marked the directory would be the last chance. */
     public void begin() throws IOException {
         mark.begin();
     }

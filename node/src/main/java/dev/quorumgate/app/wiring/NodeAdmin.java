@@ -17,7 +17,7 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.grpc.CallFailure;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.grpc.Status;
 import java.io.Closeable;
 import java.io.IOException;

@@ -30,7 +30,7 @@ import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.ReadMemoryBudget;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

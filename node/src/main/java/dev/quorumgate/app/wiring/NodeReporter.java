@@ -16,7 +16,7 @@ import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.time.Clock;
 import java.time.Duration;

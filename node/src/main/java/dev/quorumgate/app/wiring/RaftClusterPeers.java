@@ -9,7 +9,7 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.gateway.telemetry.Readiness;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

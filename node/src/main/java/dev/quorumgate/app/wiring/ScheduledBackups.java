@@ -10,9 +10,9 @@ import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.telemetry.BackupStatus;
 import dev.quorumgate.gateway.telemetry.LastBackup;
-import dev.quorumgate.storage.backup.BackupFolder;
+import dev.quorumgate.storage.backup.BackupDirectory;
 import dev.quorumgate.storage.backup.DiskReserveGuard;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a backup whenever the newest one in the folder is an interval old. So a restart neither adds a backup nor postpones one. Only its
- * own thread touches the folder, and no other thread waits for that, because a mount can hang.
+ * Takes a backup whenever the newest one in the directory is an interval old. So a restart neither adds a backup nor postpones one. Only its
+ * own thread touches the directory, and no other thread waits for that, because a mount can hang.
  */
 public final class ScheduledBackups {
     private static final Logger logger = LoggerFactory.getLogger(ScheduledBackups.class);
@@ -76,11 +76,11 @@ public final class ScheduledBackups {
 
     /** Starts the schedule. The node must have caught up with its cluster. */
     public Closeable start(DataDirectory.Identity identity) {
-        BackupFolder folder =
-                new BackupFolder(settings.folder(), identity.node(), identity.clusterId() + identity.incarnation());
+        BackupDirectory directory =
+                new BackupDirectory(settings.directory(), identity.node(), identity.clusterId() + identity.incarnation());
         SingleThreadExecutor worker = new SingleThreadExecutor("backups");
-        worker.run(() -> check(folder));
-        worker.every(atMostHalfAnInterval(CHECK_PERIOD).toMillis(), () -> check(folder));
+        worker.run(() -> check(directory));
+        worker.every(atMostHalfAnInterval(CHECK_PERIOD).toMillis(), () -> check(directory));
         SingleThreadExecutor watch = new SingleThreadExecutor("backup-watch");
         watch.every(ATTEMPT_MAX.toMillis() / 2, () -> stall().ifPresent(this::log));
         return () -> {
@@ -89,9 +89,9 @@ public final class ScheduledBackups {
         };
     }
 
-    /** Any thread may call this. It does not touch the folder. */
+    /** Any thread may call this. It does not touch the directory. */
     public BackupStatus status() {
-        return new BackupStatus(settings.folder(), settings.interval(), newest, stall().or(() -> failure));
+        return new BackupStatus(settings.directory(), settings.interval(), newest, stall().or(() -> failure));
     }
 
     private Optional<String> stall() {
@@ -103,15 +103,15 @@ public final class ScheduledBackups {
     }
 
     /** Takes a backup if one is due. */
-    void check(BackupFolder folder) {
+    void check(BackupDirectory directory) {
         busySinceNanos = OptionalLong.of(nanoTime.getAsLong());
         try {
-            List<BackupFolder.Entry> entries = folder.list();
-            newest = entries.stream().findFirst().map(BackupFolder.Entry::file);
+            List<BackupDirectory.Entry> entries = directory.list();
+            newest = entries.stream().findFirst().map(BackupDirectory.Entry::file);
             if (!isDue(entries)) {
                 failure = Optional.empty();
             } else if ((entries.isEmpty() && failure.isEmpty()) || nanoTime.getAsLong() - pausedUntilNanos >= 0) {
-                take(folder);
+                take(directory);
                 failure = Optional.empty();
             }
         } catch (IOException e) {
@@ -128,7 +128,7 @@ public final class ScheduledBackups {
     }
 
     /** An empty backup does not postpone the first one with groups. Neither does one from the future, after the clock was set back. */
-    private boolean isDue(List<BackupFolder.Entry> entries) {
+    private boolean isDue(List<BackupDirectory.Entry> entries) {
         boolean needsGroups = hasGroups.getAsBoolean();
         return entries.stream()
                 .filter(entry -> !(needsGroups && entry.isEmpty()))
@@ -138,28 +138,28 @@ public final class ScheduledBackups {
                 .orElse(true);
     }
 
-    private void take(BackupFolder folder) throws IOException, NodeException, InterruptedException {
+    private void take(BackupDirectory directory) throws IOException, NodeException, InterruptedException {
         Instant begun = clock.get();
         pause(atMostHalfAnInterval(RETRY_PAUSE));
         try {
-            folder.prune(settings.keep()); // so that a lower --backup.keep makes room in a full folder
+            directory.prune(settings.keep()); // so that a lower --backup.keep makes room in a full directory
         } catch (IOException e) {
             logger.debug("cannot delete an old backup; retrying after the new backup", e);
         }
         try {
-            try (FileChannel file = folder.begin()) {
+            try (FileChannel file = directory.begin()) {
                 source.writeTo(
                         DiskReserveGuard.around(
                                 Channels.newOutputStream(file),
-                                settings.folder(),
+                                settings.directory(),
                                 config.storage(),
                                 config.storageReserveBytes()),
                         false);
                 file.force(true);
             }
-            BackupFile.Facts facts = BackupFile.inspect(folder.partial());
+            BackupFile.Facts facts = BackupFile.inspect(directory.partial());
             long groups = facts.manifest().groups();
-            Path file = folder.publish(begun, groups == 0);
+            Path file = directory.publish(begun, groups == 0);
             newest = Optional.of(file);
             lastBackup.record(begun);
             pause(groups == 0 ? Duration.ZERO : settings.interval().dividedBy(2));
@@ -169,9 +169,9 @@ public final class ScheduledBackups {
                     .addKeyValue("bytes", facts.bytes())
                     .log("took and verified a scheduled backup");
         } finally {
-            Files.deleteIfExists(folder.partial());
+            Files.deleteIfExists(directory.partial());
         }
-        folder.prune(settings.keep());
+        directory.prune(settings.keep());
     }
 
     private void pause(Duration time) {
@@ -183,7 +183,7 @@ public final class ScheduledBackups {
     }
 
     private void fail(String cause) {
-        // A folder that comes back without its files needs a backup soon.
+        // A directory that comes back without its files needs a backup soon.
         if (pausedUntilNanos - nanoTime.getAsLong() > RETRY_PAUSE.toNanos()) {
             pause(Duration.ZERO);
         }
@@ -194,6 +194,6 @@ public final class ScheduledBackups {
     }
 
     private void log(String cause) {
-        logger.error("cannot take a scheduled backup in '{}': {}", settings.folder(), cause);
+        logger.error("cannot take a scheduled backup in '{}': {}", settings.directory(), cause);
     }
 }

@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.text.ByteCount;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the free space on the disk of the data folder, several times a second if it is scarce, and acts before it is full. First it shortens
+ * Checks the free space on the disk of the data directory, several times a second if it is scarce, and acts before it is full. First it shortens
  * the log, then it raises {@link Alarm.Kind#NOSPACE}, and finally it stops the node cleanly. It does not stop the node while
  * pushes are refused anyway: little is written then, and another stopped node might cost the majority.
  */
@@ -67,8 +67,8 @@ public final class DiskSpaceMonitor implements Closeable {
     /** Whether the latest check failed. */
     private boolean isBlind;
 
-    /** The space on the disk of a folder. */
-    record Room(Path folder, NodeReport.Disk disk) {}
+    /** The space on the disk of a directory. */
+    record Room(Path directory, NodeReport.Disk disk) {}
 
     /** The node that owns the disk. The thread of the watch calls it. */
     public interface Owner {
@@ -143,11 +143,11 @@ public final class DiskSpaceMonitor implements Closeable {
             isBlind = false;
         } catch (UncheckedIOException e) {
             if (!isBlind) {
-                logger.error("cannot read the free disk space of '{}'", latest.folder, e);
+                logger.error("cannot read the free disk space of '{}'", latest.directory, e);
             }
-            if (isBlind && Files.notExists(latest.folder) && !isStopping) {
+            if (isBlind && Files.notExists(latest.directory) && !isStopping) {
                 isStopping = true;
-                owner.end("the data directory '" + latest.folder + "' was deleted while this node was running");
+                owner.end("the data directory '" + latest.directory + "' was deleted while this node was running");
             }
             isBlind = true;
             return; // the users of the disk will detect it
@@ -175,7 +175,7 @@ public final class DiskSpaceMonitor implements Closeable {
                 logger.atWarn()
                         .addKeyValue("free", ByteCount.text(now.freeBytes()))
                         .addKeyValue("reserve", ByteCount.text(now.reserveBytes()))
-                        .log("disk space is low for '{}'; the Raft log is kept as short as possible", room.folder);
+                        .log("disk space is low for '{}'; the Raft log is kept as short as possible", room.directory);
             }
             if (looksShort % CHECKS_UNTIL_AGAIN == CHECKS_WHEN_SHORT) {
                 owner.shortenLog();
@@ -218,7 +218,7 @@ public final class DiskSpaceMonitor implements Closeable {
         return disk.freeBytes() * of < disk.reserveBytes() * parts;
     }
 
-    /** The disk of the data folder, and that of the log if it is separate. */
+    /** The disk of the data directory, and that of the log if it is separate. */
     private static Map<Path, FileStore> disks(Path storage) throws IOException {
         Map<Path, FileStore> disks = new TreeMap<>(Map.of(storage, Files.getFileStore(storage)));
         Path log = DataLayout.raft(storage);
@@ -244,7 +244,7 @@ public final class DiskSpaceMonitor implements Closeable {
     }
 
     private static String tooLittle(Room room) {
-        return ByteCount.text(room.disk.freeBytes()) + " are free on the disk of '" + room.folder + "', "
+        return ByteCount.text(room.disk.freeBytes()) + " are free on the disk of '" + room.directory + "', "
                 + ByteCount.text(room.disk.reserveBytes()) + " must stay free (--storage.reserve)";
     }
 }

@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.MemberStatus;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

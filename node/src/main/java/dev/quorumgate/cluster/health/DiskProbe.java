@@ -30,7 +30,7 @@ final class DiskProbe implements Closeable {
     private long ticksOfLastWrite;
 
     /** Returns the time of the last write, or that of the current one if it is longer already. */
-    Duration tick(Path folder) {
+    Duration tick(Path directory) {
         ticksSinceStart++;
         if (isWriting) {
             ticksOfThisWrite++;
@@ -40,7 +40,7 @@ final class DiskProbe implements Closeable {
                 ticksSinceStart = 0;
                 ticksOfThisWrite = 0;
                 isWriting = true;
-                thread.run(() -> write(folder));
+                thread.run(() -> write(directory));
             }
         }
         return Duration.ofMillis(Math.max(ticksOfLastWrite, ticksOfThisWrite) * TickClock.MILLIS);
@@ -56,17 +56,17 @@ final class DiskProbe implements Closeable {
         return failure;
     }
 
-    private void write(Path folder) {
+    private void write(Path directory) {
         long begun = System.nanoTime();
         try (FileChannel file =
-                FileChannel.open(folder.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                FileChannel.open(directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(1));
             file.force(false);
             failure = Optional.empty();
         } catch (IOException e) {
-            failure = folder.toFile().getTotalSpace() > 0 && folder.toFile().getUsableSpace() < FULL_BYTES
+            failure = directory.toFile().getTotalSpace() > 0 && directory.toFile().getUsableSpace() < FULL_BYTES
                     ? Optional.empty()
-                    : Optional.of("it cannot write to '" + folder + "': " + FileFailure.describe(e));
+                    : Optional.of("it cannot write to '" + directory + "': " + FileFailure.describe(e));
         } finally {
             long took = System.nanoTime() - begun;
             long before = latencyNanos;

@@ -77,7 +77,7 @@ public final class HealthMonitor implements Closeable {
         List<MemberStatus> others = reports.snapshot(members, node.id());
         // A single node has no use for an early warning, so its idle disk may sleep.
         boolean isProbing = members.all().size() > 1 || rule.impairment().isPresent();
-        Duration ofProbe = isProbing ? disk.tick(progress.awaitedStore().orElse(progress.folder())) : Duration.ZERO;
+        Duration ofProbe = isProbing ? disk.tick(progress.awaitedStore().orElse(progress.directory())) : Duration.ZERO;
         Duration ofLog = writing.tick(progress.written());
         Duration diskWait = Collections.max(List.of(ofProbe, ofLog, writing.lastStep()));
         int voters = members.voters().size();

@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.FencingState.Impairment;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.reports.MemberStatus;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.Closeable;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

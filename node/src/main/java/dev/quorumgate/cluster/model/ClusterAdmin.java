@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.model;
 
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.model;
 
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.model;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.proto.admin.StatusReply;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.model;
 
 import dev.quorumgate.proto.admin.MemberAddress;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 
 /**

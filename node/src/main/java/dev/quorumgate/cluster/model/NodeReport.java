@@ -4,7 +4,7 @@ import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -196,7 +196,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     /**
-     * The space on the disk of the data folder.
+     * The space on the disk of the data directory.
      *
      * @param reserveBytes below this the node raises {@link Alarm.Kind#NOSPACE}
      */

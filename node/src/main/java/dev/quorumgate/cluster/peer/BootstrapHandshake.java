@@ -2,11 +2,11 @@ package dev.quorumgate.cluster.peer;
 
 import dev.quorumgate.proto.peer.GreetReply;
 import dev.quorumgate.proto.peer.GreetRequest;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.NodeIdentity;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.NodeIdentity;
 import java.io.IOException;
 
-/** Answers greetings of starting members, and remembers the data folder of each. Thread-safe. @see InitialBootstrap */
+/** Answers greetings of starting members, and remembers the data directory of each. Thread-safe. @see InitialBootstrap */
 public final class BootstrapHandshake {
     private final NodeIdentity own;
     private final boolean hasBackup;
@@ -71,15 +71,15 @@ public final class BootstrapHandshake {
         return isConfirmed ? GreetReply.Stage.CONFIRMED : GreetReply.Stage.MEMBER;
     }
 
-    /** an older version on this data folder greets with the id of the cluster */
+    /** an older version on this data directory greets with the id of the cluster */
     private static boolean isOfTheSame(String greeting, DataDirectory.Identity identity) {
         return greeting.equals(identity.greetingId()) || greeting.equals(identity.clusterId());
     }
 
     /**
-     * Remembers the data folder of a member that answered our greeting.
+     * Remembers the data directory of a member that answered our greeting.
      *
-     * @throws IOException if it had another data folder before: it has lost that one, and must not be mistaken for the old
+     * @throws IOException if it had another data directory before: it has lost that one, and must not be mistaken for the old
      *     member
      */
     synchronized void remember(GreetReply response) throws IOException {

@@ -29,7 +29,7 @@ public final class ClusterDiscovery {
     }
 
     /**
-     * Returns whether a cluster has begun without this data folder.
+     * Returns whether a cluster has begun without this data directory.
      *
      * @param needsWelcome whether to wait also for members that are new but disagree. They may be about to join, or to restore a backup
      * @param progress called with what it waits for, each time that changes

@@ -5,8 +5,8 @@ import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.proto.peer.GreetReply;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.BootstrapIds;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.BootstrapIds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,12 +25,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The start of a node with a new data folder. Such a node may be new. Or it has lost its disk, and with it its votes and its
+ * The start of a node with a new data directory. Such a node may be new. Or it has lost its disk, and with it its votes and its
  * data; then it must not vote again. It cannot distinguish these cases by itself. So it asks the other first members, and
- * continues when all have answered and none knows it by another data folder.
+ * continues when all have answered and none knows it by another data directory.
  *
- * <p>Two members that greet each other first store the id of the other one's data folder. So all members know the same data
- * folders, from which they derive the id of their cluster. A data folder from an earlier cluster of the same members can
+ * <p>Two members that greet each other first store the id of the other one's data directory. So all members know the same data
+ * directories, from which they derive the id of their cluster. A data directory from an earlier cluster of the same members can
  * then not take part. The greetings also reveal differing member lists.
  */
 public final class InitialBootstrap {
@@ -101,7 +101,7 @@ public final class InitialBootstrap {
     }
 
     /**
-     * For a member that has taken part before: asks the others once whether they know it by this data folder. Absent members
+     * For a member that has taken part before: asks the others once whether they know it by this data directory. Absent members
      * do not delay it.
      *
      * @param isFounder as in {@link #greetTheRest}
@@ -132,9 +132,9 @@ public final class InitialBootstrap {
         if (responses.values().stream().anyMatch(response -> response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
             return self.greetingId(); // one of the members has an older version, which knows no other id
         }
-        SortedMap<String, String> folders = new TreeMap<>(Map.of(self.node(), self.incarnation()));
-        responses.forEach((name, response) -> folders.put(name, response.getIncarnation()));
-        return BootstrapIds.ofFolders(self.initialMembers(), folders);
+        SortedMap<String, String> directories = new TreeMap<>(Map.of(self.node(), self.incarnation()));
+        responses.forEach((name, response) -> directories.put(name, response.getIncarnation()));
+        return BootstrapIds.ofDirectories(self.initialMembers(), directories);
     }
 
     /** @param silent receives each member that does not answer, with the reason */

@@ -30,7 +30,7 @@ import dev.quorumgate.proto.peer.ReadIndexRequest;
 import dev.quorumgate.proto.peer.ReportRequest;
 import dev.quorumgate.proto.peer.TellRemovedRequest;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

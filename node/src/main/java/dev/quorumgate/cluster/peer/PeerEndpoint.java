@@ -28,7 +28,7 @@ import dev.quorumgate.proto.peer.TellRemovedReply;
 import dev.quorumgate.proto.peer.TellRemovedRequest;
 import dev.quorumgate.proto.peer.Unconfirmed;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -282,7 +282,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         return !isForAnother(meant, observer);
     }
 
-    /** A node with an empty folder at the address of a lost member must not be taken for that member. */
+    /** A node with an empty directory at the address of a lost member must not be taken for that member. */
     private boolean isForAnother(String meant, StreamObserver<?> observer) {
         if (meant.isEmpty() || meant.equals(requests.id().toString())) {
             return false;

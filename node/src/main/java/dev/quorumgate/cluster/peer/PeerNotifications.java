@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.peer;
 
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 
 /** Receives what other nodes send with their requests for a report. Thread-safe. */
 public interface PeerNotifications {

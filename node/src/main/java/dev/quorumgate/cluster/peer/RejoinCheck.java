@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.proto.peer.GreetReply;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -18,11 +18,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The start of a member that has taken part before. Its data folder may be an old copy, from an earlier cluster of the same
- * members. So it asks the others, once and before Raft starts, whether they know it by this folder.
+ * The start of a member that has taken part before. Its data directory may be an old copy, from an earlier cluster of the same
+ * members. So it asks the others, once and before Raft starts, whether they know it by this directory.
  *
  * <p>If that cluster has another id, there is no danger, since Ratis keeps the two apart. Then only a member that a majority
- * has confirmed counts: a single node with a wrong folder must not prevent the others from starting. Clusters of the first
+ * has confirmed counts: a single node with a wrong directory must not prevent the others from starting. Clusters of the first
  * versions, and clusters that were restored twice from the same backup, can have the same id. Then any contradiction counts.
  */
 final class RejoinCheck {
@@ -41,7 +41,7 @@ final class RejoinCheck {
     }
 
     /**
-     * @throws IOException if the data folder does not belong to the cluster of {@code others}
+     * @throws IOException if the data directory does not belong to the cluster of {@code others}
      */
     void run(List<Member> others) throws IOException, InterruptedException {
         Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
@@ -82,15 +82,15 @@ final class RejoinCheck {
         return asked.isDone() && !asked.isCompletedExceptionally() ? Optional.of(asked.join()) : Optional.empty();
     }
 
-    /** @throws IOException if {@code other} takes part in a cluster that this data folder does not belong to */
+    /** @throws IOException if {@code other} takes part in a cluster that this data directory does not belong to */
     void refuseIfContradicted(Member other, GreetReply response) throws IOException {
         boolean isConfirmed = response.getStage() == GreetReply.Stage.CONFIRMED;
         // an older version does not report it; its cluster has the id of the greetings
         String cluster = response.getClusterId().isEmpty() ? self.greetingId() : response.getClusterId();
         boolean isSameId = cluster.equals(self.clusterId());
-        boolean knowsAnotherFolder = response.getVerdict() == GreetReply.Verdict.OTHER_INCARNATION
+        boolean knowsAnotherDirectory = response.getVerdict() == GreetReply.Verdict.OTHER_INCARNATION
                 && !response.getIncarnation().isEmpty();
-        if (knowsAnotherFolder && (isSameId || isConfirmed)) {
+        if (knowsAnotherDirectory && (isSameId || isConfirmed)) {
             throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " knows member '" + self.node()
                     + "' by a different data directory (" + response.getIncarnation() + ") than this one ("
                     + self.incarnation() + "), which " + remedy(other));

@@ -38,7 +38,7 @@ import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
@@ -113,7 +113,7 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     /**
      * Opens the store, replays the log and takes part in elections. A node that waits to be added only receives the log.
      *
-     * @throws IOException if the port is in use, or the data folder is damaged or cannot be read; the message says which
+     * @throws IOException if the port is in use, or the data directory is damaged or cannot be read; the message says which
      */
     public void start(UUID clusterId) throws IOException {
         RunningRaft raft = RunningRaft.start(

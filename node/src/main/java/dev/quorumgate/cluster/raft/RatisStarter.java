@@ -18,7 +18,7 @@ import dev.quorumgate.cluster.raft.workaround.VoteFileRepair;
 import dev.quorumgate.cluster.raft.workaround.RaftPortFilter;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
 import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts Ratis with the data folder. */
+/** Starts Ratis with the data directory. */
 final class RatisStarter {
     private static final Logger logger = LoggerFactory.getLogger(RatisStarter.class);
 
@@ -115,7 +115,7 @@ final class RatisStarter {
 
     /**
      * @param stateMachines creates one for each server, because a node that joins may have to start more than one
-     * @throws IOException if the port is in use, or the data folder is damaged or refuses access; the message says which
+     * @throws IOException if the port is in use, or the data directory is damaged or refuses access; the message says which
      */
     static Started start(
             UUID clusterId,

@@ -35,7 +35,7 @@ import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

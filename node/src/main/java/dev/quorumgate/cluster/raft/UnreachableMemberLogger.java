@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.proto.admin.NodeReport.Follower;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

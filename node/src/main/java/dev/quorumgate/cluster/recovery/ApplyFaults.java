@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the state machine fails at in the log of a data folder.
+ * What the state machine fails at in the log of a data directory.
  *
  * @param skipped what a recovery would leave out, in the order of the log
  * @param remaining the error at which a recovered cluster would stop again, whatever its clients send

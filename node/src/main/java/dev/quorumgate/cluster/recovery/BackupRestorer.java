@@ -9,10 +9,10 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.DurableFile;
-import dev.quorumgate.storage.folder.ServeCommandLine;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.DurableFile;
+import dev.quorumgate.storage.directory.ServeCommandLine;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.StoreWriter;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Creates a data folder from a backup file, for a member of a new cluster. The new cluster never has the id of the old one, so
+ * Creates a data directory from a backup file, for a member of a new cluster. The new cluster never has the id of the old one, so
  * that their nodes do not accept each other.
  */
 public final class BackupRestorer {
@@ -62,7 +62,7 @@ public final class BackupRestorer {
     }
 
     /**
-     * Prepares the folder of a node that will be started without {@code --cluster.initial-members}.
+     * Prepares the directory of a node that will be started without {@code --cluster.initial-members}.
      *
      * @param self the node as a member of its new cluster
      */
@@ -73,11 +73,11 @@ public final class BackupRestorer {
     }
 
     /**
-     * Prepares the folder of one of several members, which must restore the same file. The id of their cluster is derived from
+     * Prepares the directory of one of several members, which must restore the same file. The id of their cluster is derived from
      * the file and the list, so each of them gets the same one. A single member has no others to ask whether it was restored
      * before, so its cluster gets a new id each time.
      *
-     * @param node the name in {@code members} for which the folder is
+     * @param node the name in {@code members} for which the directory is
      */
     public static BackupRestorer among(Path file, Path storage, String node, InitialMembers members) throws IOException {
         BackupFile.Verified backup = BackupFile.verified(file);
@@ -111,7 +111,7 @@ public final class BackupRestorer {
         return keepsRules ? backup.rules() : Rules.NONE;
     }
 
-    /** Returns the name of the node for which the folder is. */
+    /** Returns the name of the node for which the directory is. */
     public String node() {
         return node;
     }
@@ -121,7 +121,7 @@ public final class BackupRestorer {
         return members;
     }
 
-    /** Returns the path of the folder. */
+    /** Returns the path of the directory. */
     public Path storage() {
         return storage;
     }
@@ -169,34 +169,34 @@ public final class BackupRestorer {
     }
 
     /**
-     * Creates the folder. Its mark of identity is written last, so a node does not start with an incomplete folder.
+     * Creates the directory. Its mark of identity is written last, so a node does not start with an incomplete directory.
      *
      * @throws RefusedForSafetyException if data would be overwritten
      */
     public void run() throws IOException {
-        FolderOwner owner = FolderOwner.of(storage);
+        DirectoryOwner owner = DirectoryOwner.of(storage);
         makeIn(storage);
         owner.take(storage);
         owner.take(DataLayout.group(storage, clusterId.toString())); // it may be behind a link to another disk
     }
 
-    /** Fills the open folder of a node that has no cluster yet. Other files may be in it, and an interrupted run can be repeated. */
-    public void runIn(DataDirectory folder) throws IOException {
-        writeLog(folder.path());
-        folder.forgetFirstStart();
-        folder.mark(identity().used());
+    /** Fills the open directory of a node that has no cluster yet. Other files may be in it, and an interrupted run can be repeated. */
+    public void runIn(DataDirectory directory) throws IOException {
+        writeLog(directory.path());
+        directory.forgetFirstStart();
+        directory.mark(identity().used());
     }
 
-    /** Creates the same folder at another path, from which it will be renamed to {@link #storage}. */
+    /** Creates the same directory at another path, from which it will be renamed to {@link #storage}. */
     void makeIn(Path target) throws IOException {
         requireFree(target);
-        try (DataDirectory folder = DataDirectory.open(target)) {
+        try (DataDirectory directory = DataDirectory.open(target)) {
             writeLog(target);
-            folder.mark(identity().used());
+            directory.mark(identity().used());
         }
     }
 
-    /** The log gets its name only when it is complete. A folder that the operator has made for it stays, also after a failure. */
+    /** The log gets its name only when it is complete. A directory that the operator has made for it stays, also after a failure. */
     private void writeLog(Path target) throws IOException {
         Path raft = DataLayout.raft(target);
         Path prepared = DataLayout.restoring(target);

@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.logfile.OfflineLog;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
 import dev.quorumgate.cluster.raft.logfile.PartialEntry;
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Batch;
@@ -81,8 +81,8 @@ final class LogReplay implements OfflineLog.Entries {
         return this;
     }
 
-    private void loadNewestUsable(List<SnapshotFolder> snapshots) throws IOException {
-        for (SnapshotFolder snapshot : snapshots) {
+    private void loadNewestUsable(List<SnapshotDirectory> snapshots) throws IOException {
+        for (SnapshotDirectory snapshot : snapshots) {
             try {
                 StateView loaded = store.load(snapshot.path());
                 requireIndex(snapshot, loaded);
@@ -104,8 +104,8 @@ final class LogReplay implements OfflineLog.Entries {
         }
     }
 
-    /** RocksDB treats a folder without its main files as a new and empty store. */
-    private static void requireIndex(SnapshotFolder snapshot, StateView groups) throws CorruptStoreException {
+    /** RocksDB treats a directory without its main files as a new and empty store. */
+    private static void requireIndex(SnapshotDirectory snapshot, StateView groups) throws CorruptStoreException {
         if (groups.position().appliedIndex() != snapshot.at().index()) {
             throw new CorruptStoreException(
                     "it holds index " + groups.position().appliedIndex());

@@ -17,28 +17,28 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 
 /**
- * Executes a {@link RecoveryPlan}. The best folder is written to a backup file, a new folder is restored from that file next to
- * it, and the two are exchanged at the end. Until then, the old folder does not change. Nothing of it is ever deleted.
+ * Executes a {@link RecoveryPlan}. The best directory is written to a backup file, a new directory is restored from that file next to
+ * it, and the two are exchanged at the end. Until then, the old directory does not change. Nothing of it is ever deleted.
  */
 public final class Recovery {
     private final RecoveryPlan plan;
-    private final FolderSwap exchange;
+    private final DirectorySwap exchange;
     private final String version;
     private final Instant now;
 
     /**
-     * Creates a recovery. The folders of {@code plan} must remain locked while it is used.
+     * Creates a recovery. The directories of {@code plan} must remain locked while it is used.
      *
      * @param version version of this program
      */
     public Recovery(RecoveryPlan plan, String version, Instant now) throws IOException {
         this.plan = plan;
-        this.exchange = new FolderSwap(plan.best().folder(), now);
+        this.exchange = new DirectorySwap(plan.best().directory(), now);
         this.version = version;
         this.now = now;
     }
 
-    /** Selects how the new folder is restored, which also determines the members of the new cluster. */
+    /** Selects how the new directory is restored, which also determines the members of the new cluster. */
     public interface Restoring {
         BackupRestorer of(Path file, Path storage) throws IOException;
     }
@@ -47,13 +47,13 @@ public final class Recovery {
      * The result.
      *
      * @param file the backup file, from which further members can be restored
-     * @param copy the old folder, unchanged
+     * @param copy the old directory, unchanged
      */
     public record Done(Path file, Path copy, BackupRestorer restore) {}
 
-    /** Returns the folder that will be replaced. */
-    public Path folder() {
-        return exchange.folder();
+    /** Returns the directory that will be replaced. */
+    public Path directory() {
+        return exchange.directory();
     }
 
     /** Returns the path of the backup file that will be created. */
@@ -61,7 +61,7 @@ public final class Recovery {
         return exchange.beside(".recovered.qgb");
     }
 
-    /** Returns the path to which the old folder will be moved. */
+    /** Returns the path to which the old directory will be moved. */
     public Path copy() {
         return exchange.copy();
     }
@@ -73,7 +73,7 @@ public final class Recovery {
      */
     public void requirePossible() throws IOException {
         if (plan.last().equals(LogPosition.START)) {
-            throw new RefusedForSafetyException("'" + folder() + "' has no data for a new cluster: "
+            throw new RefusedForSafetyException("'" + directory() + "' has no data for a new cluster: "
                     + String.join("; ", plan.best().damage()));
         }
         if (plan.best().faults().isEmpty()) { // otherwise a client may have repeated its request after a recovery
@@ -91,10 +91,10 @@ public final class Recovery {
         BackupRestorer restore;
         try {
             writeBackup();
-            restore = restoring.of(file(), folder());
+            restore = restoring.of(file(), directory());
             WorkingCopy.delete(exchange.prepared()); // left by a killed process
             restore.makeIn(exchange.prepared());
-            FolderOwner.of(folder()).take(exchange.prepared());
+            DirectoryOwner.of(directory()).take(exchange.prepared());
             exchange.run();
         } catch (IOException | RuntimeException | Error e) {
             WorkingCopy.delete(exchange.prepared());
@@ -106,17 +106,17 @@ public final class Recovery {
     }
 
     private void writeBackup() throws IOException {
-        FolderSummary best = plan.best();
+        DirectorySummary best = plan.best();
         String clusterId = best.identity().clusterId();
-        OfflineRaftStorage raft = OfflineRaftStorage.in(folder(), clusterId);
-        Path checkpoint = folder().resolve("recovering");
+        OfflineRaftStorage raft = OfflineRaftStorage.in(directory(), clusterId);
+        Path checkpoint = directory().resolve("recovering");
         Path unfinished = exchange.beside(".recovered.qgb.part");
         WorkingCopy.delete(checkpoint);
         LogReplay replay = plan.best().faults().isEmpty() ? LogReplay.of(raft, clusterId) : LogReplay.storable(raft, clusterId);
         try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
             requireAsPlanned(replay);
             replay.checkpoint(checkpoint);
-            try (ReadOnlyStore store = ReadOnlyStore.open(checkpoint, folder())) {
+            try (ReadOnlyStore store = ReadOnlyStore.open(checkpoint, directory())) {
                 BufferedOutputStream buffered = new BufferedOutputStream(out);
                 BackupWriter writer = new BackupWriter(buffered, manifest(replay, store.about()));
                 while (store.next()) {
@@ -134,9 +134,9 @@ public final class Recovery {
 
     private void requireAsPlanned(LogReplay replay) throws IOException {
         if (!replay.last().equals(plan.last())
-                || !FolderSummary.Contents.of(replay.groups())
+                || !DirectorySummary.Contents.of(replay.groups())
                         .equals(plan.best().contents())) {
-            throw new IOException("'" + folder() + "' has changed since the plan was made; plan again");
+            throw new IOException("'" + directory() + "' has changed since the plan was made; plan again");
         }
     }
 

@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.QuorumSafety;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -14,31 +14,31 @@ import java.util.stream.Collectors;
 /**
  * The content of a possible new cluster, and the data that would be lost.
  *
- * @param surveys all folders, in the given order
- * @param best the folder with the longest log; if several are equally long, the one with the least to skip, then by the name of its node
- * @param configuration the members according to the best folder; if its configuration is damaged, according to the folder with
+ * @param surveys all directories, in the given order
+ * @param best the directory with the longest log; if several are equally long, the one with the least to skip, then by the name of its node
+ * @param configuration the members according to the best directory; if its configuration is damaged, according to the directory with
  *     the latest one
- * @param intact voters whose folder is there and undamaged; if voters are being exchanged, of those before and after the change
- * @param missing voters whose folder is missing or damaged
+ * @param intact voters whose directory is there and undamaged; if voters are being exchanged, of those before and after the change
+ * @param missing voters whose directory is missing or damaged
  */
 public record RecoveryPlan(
-        List<FolderSummary> surveys,
-        FolderSummary best,
+        List<DirectorySummary> surveys,
+        DirectorySummary best,
         ClusterConfiguration configuration,
         List<Member> intact,
         List<Member> missing) {
-    /** Creates a plan for one or more folders, each of another node. */
-    static RecoveryPlan of(List<FolderSummary> surveys) throws RefusedForSafetyException {
+    /** Creates a plan for one or more directories, each of another node. */
+    static RecoveryPlan of(List<DirectorySummary> surveys) throws RefusedForSafetyException {
         requireOneCluster(surveys);
-        FolderSummary best = surveys.stream()
-                .max(Comparator.comparing(FolderSummary::last)
+        DirectorySummary best = surveys.stream()
+                .max(Comparator.comparing(DirectorySummary::last)
                         .thenComparing(survey -> survey.faults().skipped().size(), Comparator.reverseOrder())
                         .thenComparing(survey -> survey.identity().node(), Comparator.reverseOrder()))
                 .orElseThrow(() -> new RefusedForSafetyException("no data directory was given"));
         ClusterConfiguration configuration = best.damage().isEmpty()
                 ? best.configuration() // the others may have one that a leader could not commit
                 : surveys.stream()
-                        .map(FolderSummary::configuration)
+                        .map(DirectorySummary::configuration)
                         .max(Comparator.comparingLong(ClusterConfiguration::index))
                         .orElse(ClusterConfiguration.NONE);
         Set<NodeId> healthy = surveys.stream()
@@ -57,7 +57,7 @@ public record RecoveryPlan(
                         .toList());
     }
 
-    private static void requireOneCluster(List<FolderSummary> surveys) throws RefusedForSafetyException {
+    private static void requireOneCluster(List<DirectorySummary> surveys) throws RefusedForSafetyException {
         List<String> clusters = surveys.stream()
                 .map(survey -> survey.identity().clusterId())
                 .distinct()
@@ -65,7 +65,7 @@ public record RecoveryPlan(
         if (clusters.size() > 1) {
             throw new RefusedForSafetyException("the directories belong to different clusters: "
                     + surveys.stream()
-                            .map(survey -> "'" + survey.folder() + "' to "
+                            .map(survey -> "'" + survey.directory() + "' to "
                                     + survey.identity().clusterId())
                             .collect(Collectors.joining(", "))
                     + "; use those of one cluster");
@@ -83,7 +83,7 @@ public record RecoveryPlan(
     }
 
     /**
-     * Returns whether no acknowledged entry can be missing. A majority had the entry, so at least one of the intact folders has
+     * Returns whether no acknowledged entry can be missing. A majority had the entry, so at least one of the intact directories has
      * it if every majority includes one of them. A log that is at least as long as one with an acknowledged entry has that entry
      * as well; elections rely on the same rule.
      */
@@ -91,7 +91,7 @@ public record RecoveryPlan(
         return !configuration.voters().isEmpty() && configuration.isInEachMajority(intactIds());
     }
 
-    /** Returns whether it is sufficient to start the nodes of these folders. */
+    /** Returns whether it is sufficient to start the nodes of these directories. */
     public boolean isMajorityHere() {
         return isMajority(startable());
     }

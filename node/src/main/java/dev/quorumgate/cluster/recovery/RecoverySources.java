@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.common.text.FileFailure;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.ServeCommandLine;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Data folders of a cluster that has lost its majority. They are locked until this object is closed. */
+/** Data directories of a cluster that has lost its majority. They are locked until this object is closed. */
 public final class RecoverySources implements Closeable {
-    private final List<DataDirectory> folders;
+    private final List<DataDirectory> directories;
 
-    private RecoverySources(List<DataDirectory> folders) {
-        this.folders = folders;
+    private RecoverySources(List<DataDirectory> directories) {
+        this.directories = directories;
     }
 
     /**
-     * Locks the folders.
+     * Locks the directories.
      *
      * @throws RefusedForSafetyException if one is in use
      * @throws IOException if one is missing or not writable
@@ -33,8 +33,8 @@ public final class RecoverySources implements Closeable {
             }
             return new RecoverySources(taken);
         } catch (IOException | RuntimeException e) {
-            for (DataDirectory folder : taken) {
-                folder.close();
+            for (DataDirectory directory : taken) {
+                directory.close();
             }
             throw e;
         }
@@ -42,19 +42,19 @@ public final class RecoverySources implements Closeable {
 
     private static DataDirectory take(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            Optional<Path> before = FolderSwap.copyOf(path);
+            Optional<Path> before = DirectorySwap.copyOf(path);
             throw new IOException("there is no data directory '" + path + "'"
                     + before.map(copy -> ", but '" + copy
                                     + "': a recovery was interrupted after it had moved the directory aside. Put it back (mv "
                                     + copy + " " + path + "), and recover it again")
                             .orElse(""));
         }
-        Optional<DataDirectory> folder = open(path);
-        if (folder.isEmpty()) {
+        Optional<DataDirectory> directory = open(path);
+        if (directory.isEmpty()) {
             throw new RefusedForSafetyException("data directory '" + path + "' is in use by process "
                     + DataDirectory.holder(path) + "; stop it first, because it changes the data");
         }
-        return folder.get();
+        return directory.get();
     }
 
     private static Optional<DataDirectory> open(Path path) throws IOException {
@@ -70,27 +70,27 @@ public final class RecoverySources implements Closeable {
     }
 
     /**
-     * Reads the folders, and creates a plan.
+     * Reads the directories, and creates a plan.
      *
      * @throws RefusedForSafetyException if they belong to different clusters
-     * @throws IOException if one cannot be read at all; the message has the folder and the reason
+     * @throws IOException if one cannot be read at all; the message has the directory and the reason
      */
     public RecoveryPlan plan() throws IOException {
-        List<FolderSummary> surveys = new ArrayList<>();
-        for (DataDirectory folder : folders) {
-            DataDirectory.Identity identity = folder.identity()
+        List<DirectorySummary> surveys = new ArrayList<>();
+        for (DataDirectory directory : directories) {
+            DataDirectory.Identity identity = directory.identity()
                     .orElseThrow(() -> new IOException(
-                            "'" + folder.path() + "' is not a data directory: it does not name its node"));
-            surveys.add(FolderSummary.of(folder.path(), identity));
+                            "'" + directory.path() + "' is not a data directory: it does not name its node"));
+            surveys.add(DirectorySummary.of(directory.path(), identity));
         }
         return RecoveryPlan.of(surveys);
     }
 
-    /** Returns the flags of the last start of a folder's node. */
-    public ServeCommandLine lastStart(FolderSummary survey) throws IOException {
-        for (DataDirectory folder : folders) {
-            if (folder.path().equals(survey.folder())) {
-                return folder.lastStart();
+    /** Returns the flags of the last start of a directory's node. */
+    public ServeCommandLine lastStart(DirectorySummary survey) throws IOException {
+        for (DataDirectory directory : directories) {
+            if (directory.path().equals(survey.directory())) {
+                return directory.lastStart();
             }
         }
         return new ServeCommandLine(List.of());
@@ -98,8 +98,8 @@ public final class RecoverySources implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (DataDirectory folder : folders) {
-            folder.close();
+        for (DataDirectory directory : directories) {
+            directory.close();
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

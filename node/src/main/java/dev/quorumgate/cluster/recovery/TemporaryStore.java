@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads and writes views in the folder of the open database, which each start of a node creates again. It is deleted after each use. */
+/** Reads and writes views in the directory of the open database, which each start of a node creates again. It is deleted after each use. */
 final class TemporaryStore {
     private final Path live;
     private final String clusterId;

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.reports;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.reports;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 

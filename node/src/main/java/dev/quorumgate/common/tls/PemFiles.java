@@ -11,16 +11,16 @@ import java.util.List;
  * others.
  */
 public record PemFiles(Path certificate, Path key, Path caCerts) {
-    /** The name of the file of authorities in a folder. */
+    /** The name of the file of authorities in a directory. */
     public static final String CA_CERTS = "ca.crt";
 
     private interface Reading<T> {
         T read(String pem) throws InvalidPemException;
     }
 
-    /** The files of a folder from {@code quorumgate tls}. A secret of cert-manager has the same names. */
-    public static PemFiles in(Path folder) {
-        return new PemFiles(folder.resolve("tls.crt"), folder.resolve("tls.key"), folder.resolve(CA_CERTS));
+    /** The files of a directory from {@code quorumgate tls}. A secret of cert-manager has the same names. */
+    public static PemFiles in(Path directory) {
+        return new PemFiles(directory.resolve("tls.crt"), directory.resolve("tls.key"), directory.resolve(CA_CERTS));
     }
 
     public static List<X509Certificate> certificates(Path file) throws IOException {

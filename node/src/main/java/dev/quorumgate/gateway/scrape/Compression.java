@@ -46,7 +46,7 @@ public enum Compression {
                 Native.load();
                 return Native.isLoaded();
             } catch (UnsatisfiedLinkError | ExceptionInInitializerError e) {
-                return false; // no library for this machine, or no folder for it; gzip is used instead
+                return false; // no library for this machine, or no directory for it; gzip is used instead
             }
         }
     }

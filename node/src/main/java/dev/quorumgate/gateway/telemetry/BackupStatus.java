@@ -10,4 +10,4 @@ import java.util.Optional;
  * @param newest the file of its newest backup; empty if there is none
  * @param problem why it takes no backups at present
  */
-public record BackupStatus(Path folder, Duration interval, Optional<Path> newest, Optional<String> problem) {}
+public record BackupStatus(Path directory, Duration interval, Optional<Path> newest, Optional<String> problem) {}

@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

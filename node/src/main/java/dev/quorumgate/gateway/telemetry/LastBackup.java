@@ -2,8 +2,8 @@ package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.common.text.FileFailure;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time of the last backup that this node has sent or written completely. A file in the data folder keeps it across restarts. It is not
+ * The time of the last backup that this node has sent or written completely. A file in the data directory keeps it across restarts. It is not
  * replicated, because a node can be backed up without a majority. The alerts take the newest time of all nodes. Thread-safe.
  */
 public final class LastBackup {
@@ -27,7 +27,7 @@ public final class LastBackup {
     private final Clock clock;
     private volatile Optional<Instant> time;
 
-    /** Reads the time from the data folder. The node works without it, so a damaged file is only logged. */
+    /** Reads the time from the data directory. The node works without it, so a damaged file is only logged. */
     public LastBackup(Path storage, Clock clock) {
         this.file = DataLayout.lastBackup(storage);
         this.clock = clock;

@@ -14,7 +14,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.toMap;
 
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.SummaryWithCallback;

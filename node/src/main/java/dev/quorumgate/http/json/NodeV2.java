@@ -22,7 +22,7 @@ public final class NodeV2 {
      * Returns the cluster as a node sees it.
      *
      * @param node name of the node
-     * @param initial the members from its flags or its data folder, which are used until the current ones are known
+     * @param initial the members from its flags or its data directory, which are used until the current ones are known
      * @param status empty while the node is starting
      * @param unreadyBecause empty if the node is ready for requests
      * @param unhealthyBecause empty if the node is healthy

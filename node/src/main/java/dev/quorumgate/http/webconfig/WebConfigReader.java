@@ -42,7 +42,7 @@ record WebConfigReader(ValidationErrors<SourcePosition> problems) {
     /**
      * Parses a text. The result is only valid if {@code problems} have no problems.
      *
-     * @param file that contained the text: the files that it names are relative to its folder
+     * @param file that contained the text: the files that it names are relative to its directory
      */
     static WebConfig read(String text, Path file, ValidationErrors<SourcePosition> problems) {
         return YamlFile.root(text, file, "basic_auth_users", problems)

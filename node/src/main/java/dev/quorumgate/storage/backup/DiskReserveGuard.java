@@ -8,7 +8,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Ends a backup on the disk of the data folder before it takes the space that pushes need. */
+/** Ends a backup on the disk of the data directory before it takes the space that pushes need. */
 public final class DiskReserveGuard extends FilterOutputStream {
     /** Subvolumes and datasets of one pool are different devices, but report about the same free space. */
     private static final long SAME_POOL_BYTES = 1 << 20;
@@ -22,12 +22,12 @@ public final class DiskReserveGuard extends FilterOutputStream {
         this.freeBytesMin = freeBytesMin;
     }
 
-    /** Guards a stream to a file in {@code folder}, if that shares its space with {@code storage}. */
-    public static OutputStream around(OutputStream out, Path folder, Path storage, long reserveBytes)
+    /** Guards a stream to a file in {@code directory}, if that shares its space with {@code storage}. */
+    public static OutputStream around(OutputStream out, Path directory, Path storage, long reserveBytes)
             throws IOException {
         FileStore disk = Files.getFileStore(storage);
-        boolean isShared = Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(storage, "unix:dev"))
-                || Math.abs(Files.getFileStore(folder).getUsableSpace() - disk.getUsableSpace()) < SAME_POOL_BYTES;
+        boolean isShared = Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(storage, "unix:dev"))
+                || Math.abs(Files.getFileStore(directory).getUsableSpace() - disk.getUsableSpace()) < SAME_POOL_BYTES;
         return isShared ? new DiskReserveGuard(out, disk, 2 * reserveBytes) : out;
     }
 

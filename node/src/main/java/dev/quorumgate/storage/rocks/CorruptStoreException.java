@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The data on disk is not what this program has written. The message names the folder and the problem. */
+/** The data on disk is not what this program has written. The message names the directory and the problem. */
 public final class CorruptStoreException extends IOException {
     private static final long serialVersionUID = 1L;
 

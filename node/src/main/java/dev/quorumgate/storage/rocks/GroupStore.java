@@ -26,7 +26,7 @@ public final class GroupStore implements Closeable {
     private static final int FORMAT_WITHOUT_RULES = 2;
     private static final int FORMAT_WITHOUT_HISTORY = 1;
 
-    private final Path folder;
+    private final Path directory;
     private final String clusterId;
     private final Options options;
     private final RocksDB database;
@@ -39,8 +39,8 @@ public final class GroupStore implements Closeable {
 
     private long memtableBytes;
 
-    private GroupStore(Path folder, String clusterId, Options options, RocksDB database) {
-        this.folder = folder;
+    private GroupStore(Path directory, String clusterId, Options options, RocksDB database) {
+        this.directory = directory;
         this.clusterId = clusterId;
         this.options = options;
         this.database = database;
@@ -50,20 +50,20 @@ public final class GroupStore implements Closeable {
     public record Content(StateView groups, long appliedTerm) {}
 
     /**
-     * Opens the database in {@code folder}, or creates an empty one.
+     * Opens the database in {@code directory}, or creates an empty one.
      *
      * @throws CorruptStoreException if it is damaged
      * @throws IOException if it is in use, or the disk fails
      */
-    public static GroupStore open(Path folder, String clusterId) throws IOException {
-        Files.createDirectories(folder);
-        NativeLibrary.load(folder);
+    public static GroupStore open(Path directory, String clusterId) throws IOException {
+        Files.createDirectories(directory);
+        NativeLibrary.load(directory);
         Options options = RocksSettings.options();
         try {
-            return new GroupStore(folder, clusterId, options, RocksDB.open(options, folder.toString()));
+            return new GroupStore(directory, clusterId, options, RocksDB.open(options, directory.toString()));
         } catch (RocksDBException e) {
             options.close();
-            throw CorruptStoreException.of("cannot open the store in '" + folder + "': " + e.getMessage(), e);
+            throw CorruptStoreException.of("cannot open the store in '" + directory + "': " + e.getMessage(), e);
         }
     }
 
@@ -74,7 +74,7 @@ public final class GroupStore implements Closeable {
      * @throws NewerFormatException if a newer version has written it
      */
     public Content load() throws IOException {
-        String name = "the store in '" + folder + "'";
+        String name = "the store in '" + directory + "'";
         try (StoreScan records = new StoreScan(name, database)) {
             Content content = StoreLoader.load(name, clusterId, records);
             written = content.groups();
@@ -96,7 +96,7 @@ public final class GroupStore implements Closeable {
         try {
             return database.getLongProperty(property);
         } catch (RocksDBException e) {
-            throw new IllegalStateException("the store in '" + folder + "' does not know its size", e);
+            throw new IllegalStateException("the store in '" + directory + "' does not know its size", e);
         }
     }
 
@@ -107,7 +107,7 @@ public final class GroupStore implements Closeable {
      */
     public void write(StateView groups) throws IOException {
         if (written == null) {
-            throw new IllegalStateException("the store in '" + folder + "' was not loaded");
+            throw new IllegalStateException("the store in '" + directory + "' was not loaded");
         }
         sizeMemtable(RocksSettings.memtableBytes(groups.seriesCount()));
         new ViewWriter(database, unlogged, batch).write(written, groups);
@@ -124,7 +124,7 @@ public final class GroupStore implements Closeable {
                 memtableBytes = bytes;
             }
         } catch (RocksDBException e) {
-            throw new IOException("cannot write to the store in '" + folder + "': " + e.getMessage(), e);
+            throw new IOException("cannot write to the store in '" + directory + "': " + e.getMessage(), e);
         }
     }
 

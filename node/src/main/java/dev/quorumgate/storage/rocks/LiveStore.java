@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * last one is written. For one thread at a time, except {@link #bytes}.
  */
 public final class LiveStore {
-    private final Path folder;
+    private final Path directory;
     private final String clusterId;
 
     private @Nullable GroupStore store;
@@ -26,8 +26,8 @@ public final class LiveStore {
     private long writtenIndex;
     private volatile long bytes;
 
-    public LiveStore(Path folder, String clusterId) {
-        this.folder = folder;
+    public LiveStore(Path directory, String clusterId) {
+        this.directory = directory;
         this.clusterId = clusterId;
     }
 
@@ -36,8 +36,8 @@ public final class LiveStore {
         close();
         isClosed = false;
         isBroken = true;
-        WorkingCopy.make(snapshot, folder);
-        GroupStore opened = GroupStore.open(folder, clusterId);
+        WorkingCopy.make(snapshot, directory);
+        GroupStore opened = GroupStore.open(directory, clusterId);
         store = opened;
         GroupStore.Content content = opened.load();
         writtenIndex = content.groups().position().appliedIndex();

@@ -22,24 +22,24 @@ final class NativeLibrary {
     /**
      * Loads the library. If that needs a copy, the copy is deleted right afterwards.
      *
-     * @param folder a folder in which this process can write
+     * @param directory a directory in which this process can write
      */
-    static synchronized void load(Path folder) throws IOException {
+    static synchronized void load(Path directory) throws IOException {
         if (loaded) {
             return;
         }
         try {
-            loadFromFolder(folder);
+            loadFromDirectory(directory);
             RocksDB.loadLibrary();
         } catch (UnsatisfiedLinkError | RuntimeException e) {
-            throw new IOException("cannot load the RocksDB native library: " + cause(folder, e), e);
+            throw new IOException("cannot load the RocksDB native library: " + cause(directory, e), e);
         }
         loaded = true;
     }
 
-    private static String cause(Path folder, Throwable failure) {
+    private static String cause(Path directory, Throwable failure) {
         if (RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb")) != null) {
-            return failure.getMessage() + ". Either '" + folder + "' or '" + System.getProperty("java.io.tmpdir")
+            return failure.getMessage() + ". Either '" + directory + "' or '" + System.getProperty("java.io.tmpdir")
                     + "' must have free space and be mounted without noexec; the Java option -Djava.io.tmpdir sets another directory";
         }
         return Environment.isMuslLibc()
@@ -48,18 +48,18 @@ final class NativeLibrary {
                         + "; use the package for this platform, the Docker image, or scripts/quorumgate in a checkout";
     }
 
-    private static void loadFromFolder(Path folder) throws IOException {
+    private static void loadFromDirectory(Path directory) throws IOException {
         try {
-            NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
+            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } catch (UnsatisfiedLinkError | IOException e) {
-            // Files in that folder cannot be executed, or its disk is full. RocksDB's own choice may work.
+            // Files in that directory cannot be executed, or its disk is full. RocksDB's own choice may work.
         } finally {
-            delete(folder);
+            delete(directory);
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.filter(each -> each.getFileName().toString().startsWith(PREFIX))
                     .toList()) {
                 Files.delete(file);

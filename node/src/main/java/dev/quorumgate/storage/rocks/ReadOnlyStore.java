@@ -33,18 +33,18 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     public record About(String clusterId, int formatVersion, long appliedTerm, StateView.Position position) {}
 
     /**
-     * Opens the store in {@code folder}. RocksDB writes a log there, so this must be a copy of a snapshot, not the snapshot
+     * Opens the store in {@code directory}. RocksDB writes a log there, so this must be a copy of a snapshot, not the snapshot
      * itself.
      *
      * @param origin the snapshot, for messages
      * @throws CorruptStoreException if the store is damaged
      */
-    public static ReadOnlyStore open(Path folder, Path origin) throws IOException {
-        NativeLibrary.load(folder);
+    public static ReadOnlyStore open(Path directory, Path origin) throws IOException {
+        NativeLibrary.load(directory);
         String name = "the store in '" + origin + "'";
         Options options = RocksSettings.options().setCreateIfMissing(false);
         try {
-            return new ReadOnlyStore(name, options, RocksDB.openReadOnly(options, folder.toString()));
+            return new ReadOnlyStore(name, options, RocksDB.openReadOnly(options, directory.toString()));
         } catch (RocksDBException e) {
             options.close();
             throw CorruptStoreException.of(name + " cannot be opened: " + e.getMessage(), e);

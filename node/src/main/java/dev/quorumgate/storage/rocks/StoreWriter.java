@@ -26,7 +26,7 @@ public final class StoreWriter implements Closeable {
     }
 
     /**
-     * Begins in {@code scratch}, an empty folder that is useless afterwards.
+     * Begins in {@code scratch}, an empty directory that is useless afterwards.
      *
      * @param clusterId the cluster id for the meta record
      */

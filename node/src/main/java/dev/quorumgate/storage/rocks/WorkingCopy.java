@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the disposable folder of the open database from a checkpoint. */
+/** Creates the disposable directory of the open database from a checkpoint. */
 public final class WorkingCopy {
     private static final String TABLE_SUFFIX = ".sst";
     /** Ratis adds such a file for each file of a received snapshot. */
@@ -20,7 +20,7 @@ public final class WorkingCopy {
 
     private WorkingCopy() {}
 
-    /** Replaces {@code live} by a copy of {@code checkpoint}, or by an empty folder if there is none. */
+    /** Replaces {@code live} by a copy of {@code checkpoint}, or by an empty directory if there is none. */
     public static void make(Optional<Path> checkpoint, Path live) throws IOException {
         delete(live);
         Files.createDirectories(live);
@@ -37,7 +37,7 @@ public final class WorkingCopy {
         }
     }
 
-    /** The folder {@code raft} may be on another disk, and some file systems have no hard links. */
+    /** The directory {@code raft} may be on another disk, and some file systems have no hard links. */
     private static void linkOrCopy(Path file, Path copy) throws IOException {
         try {
             Files.createLink(copy, file);
@@ -46,12 +46,12 @@ public final class WorkingCopy {
         }
     }
 
-    /** Deletes a folder and its content, if it exists. */
-    public static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    /** Deletes a directory and its content, if it exists. */
+    public static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Files.delete(file);
@@ -69,8 +69,8 @@ public final class WorkingCopy {
         });
     }
 
-    private static List<Path> filesIn(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> filesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(Files::isRegularFile).sorted().toList();
         }
     }

@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.proto.admin.Role;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.config.NodeConfigReader;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,13 +17,13 @@ class BootstrapRestoreTest {
     @Test
     void aNodeDoesNotBeginWithoutDataAfterAnInterruptedRestore(@TempDir Path storage) throws Exception {
         Path rest = Files.createDirectories(DataLayout.restoring(storage));
-        try (DataDirectory folder = DataDirectory.open(storage)) {
-            assertThatThrownBy(() -> BootstrapRestore.clearInterrupted(NodeConfigReader.read(List.of(), Map.of()), folder))
+        try (DataDirectory directory = DataDirectory.open(storage)) {
+            assertThatThrownBy(() -> BootstrapRestore.clearInterrupted(NodeConfigReader.read(List.of(), Map.of()), directory))
                     .hasMessageContaining("was interrupted; repeat it");
             assertThat(rest).exists();
 
             BootstrapRestore.clearInterrupted(
-                    NodeConfigReader.read(List.of("--backup.restore-from=a.qgb"), Map.of()), folder);
+                    NodeConfigReader.read(List.of("--backup.restore-from=a.qgb"), Map.of()), directory);
             assertThat(rest).doesNotExist();
         }
     }

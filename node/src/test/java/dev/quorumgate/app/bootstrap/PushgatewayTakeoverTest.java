@@ -23,7 +23,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.storage.folder.TakeoverMarkerFile;
+import dev.quorumgate.storage.directory.TakeoverMarkerFile;
 import dev.quorumgate.storage.pushgateway.GobFiles;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.IOException;
@@ -129,7 +129,7 @@ class PushgatewayTakeoverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"identity", "raft"})
-    void isNotDueForAFolderThatWasUsedBefore(String entry) throws Exception {
+    void isNotDueForADirectoryThatWasUsedBefore(String entry) throws Exception {
         NodeConfig config = config(new byte[] {1, 2, 3});
         Files.createFile(config.storage().resolve(entry));
 

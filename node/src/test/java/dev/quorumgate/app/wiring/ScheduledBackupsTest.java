@@ -7,7 +7,7 @@ import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
 import dev.quorumgate.gateway.telemetry.LastBackup;
-import dev.quorumgate.storage.backup.BackupFolder;
+import dev.quorumgate.storage.backup.BackupDirectory;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: backups are taken on time, and nothing displaces good ones early. Method: a real folder, and clocks that the test sets. */
+/** Goal: backups are taken on time, and nothing displaces good ones early. Method: a real directory, and clocks that the test sets. */
 class ScheduledBackupsTest {
     @TempDir
     Path temp;
@@ -35,27 +35,27 @@ class ScheduledBackupsTest {
     private BackupSource source = this::write;
 
     @BeforeEach
-    void createFolder() throws IOException {
+    void createDirectory() throws IOException {
         Files.createDirectory(temp.resolve("backups"));
     }
 
     @Test
     void restartsNeitherAddNorPostponeABackup() throws Exception {
         for (int i = 0; i < 13; i++) {
-            started().check(folder("a"));
+            started().check(directory("a"));
             pass(10);
         }
 
-        assertThat(folder("a").list())
+        assertThat(directory("a").list())
                 .extracting(entry -> entry.taken().toString())
                 .containsExactly("2026-11-21T12:00:00Z", "2026-11-21T11:00:00Z");
-        assertThat(Files.getPosixFilePermissions(folder("a").list().get(0).file()))
+        assertThat(Files.getPosixFilePermissions(directory("a").list().get(0).file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(temp.resolve("last-backup")).hasContent("2026-11-21T12:00:00Z");
     }
 
     @Test
-    void deletesNoFileOfAnotherDataFolderOrOfAnOperator() throws Exception {
+    void deletesNoFileOfAnotherDataDirectoryOrOfAnOperator() throws Exception {
         runHours(2, "a");
         Path own = Files.writeString(temp.resolve("backups/monday.qgb"), "mine");
 
@@ -74,7 +74,7 @@ class ScheduledBackupsTest {
         assertThat(numbers("a")).containsExactly(7L, 2L, 1L);
 
         groups = 1;
-        started().check(folder("a"));
+        started().check(directory("a"));
         assertThat(numbers("a")).containsExactly(8L, 2L);
     }
 
@@ -93,7 +93,7 @@ class ScheduledBackupsTest {
         ScheduledBackups backups = started();
         for (int i = 0; i < 10; i++) {
             now = now.plus(Duration.ofDays(i % 2 == 0 ? 1 : -1));
-            backups.check(folder("a"));
+            backups.check(directory("a"));
         }
 
         assertThat(numbers("a")).containsExactly(1L);
@@ -110,12 +110,12 @@ class ScheduledBackupsTest {
         ScheduledBackups backups = runHours(3, "a");
         assertThat(backups.status().problem().orElseThrow()).contains("damaged");
         assertThat(numbers("a")).containsExactly(2L, 1L);
-        assertThat(folder("a").partial()).doesNotExist();
+        assertThat(directory("a").partial()).doesNotExist();
 
         source = this::write;
-        Files.writeString(folder("a").partial(), "left by a crash");
+        Files.writeString(directory("a").partial(), "left by a crash");
         pass(1);
-        backups.check(folder("a"));
+        backups.check(directory("a"));
         assertThat(backups.status().problem()).isEmpty();
         assertThat(numbers("a")).containsExactly(3L, 2L);
     }
@@ -124,14 +124,14 @@ class ScheduledBackupsTest {
     void keepingFewerBackupsMakesRoomOnAFullDisk() throws Exception {
         runHours(2, "a");
         source = (out, stale) -> {
-            if (folder("a").list().size() > 1) {
+            if (directory("a").list().size() > 1) {
                 throw new IOException("No space left on device");
             }
             return write(out, stale);
         };
         assertThat(runHours(1, "a").status().problem()).isPresent();
 
-        started("--storage.reserve=16MiB", 1).check(folder("a"));
+        started("--storage.reserve=16MiB", 1).check(directory("a"));
 
         assertThat(numbers("a")).containsExactly(3L);
     }
@@ -140,7 +140,7 @@ class ScheduledBackupsTest {
     void leavesTheReserveOfTheDataDisk() throws Exception {
         ScheduledBackups backups = started("--storage.reserve=1000000GiB");
 
-        backups.check(folder("a"));
+        backups.check(directory("a"));
 
         assertThat(backups.status().problem().orElseThrow()).contains("twice --storage.reserve");
         assertThat(temp.resolve("backups")).isEmptyDirectory();
@@ -156,16 +156,16 @@ class ScheduledBackupsTest {
             throw new NoQuorumException("no leader", 3, List.of());
         };
 
-        backups.check(folder("a"));
+        backups.check(directory("a"));
 
         assertThat(backups.status().problem().orElseThrow()).contains("no quorum");
     }
 
-    private ScheduledBackups runHours(int hours, String dataFolder) throws Exception {
+    private ScheduledBackups runHours(int hours, String dataDirectory) throws Exception {
         ScheduledBackups backups = started();
         for (int i = 0; i < hours; i++) {
             pass(60);
-            backups.check(folder(dataFolder));
+            backups.check(directory(dataDirectory));
         }
         return backups;
     }
@@ -214,13 +214,13 @@ class ScheduledBackupsTest {
         return groups;
     }
 
-    private BackupFolder folder(String dataFolder) {
-        return new BackupFolder(temp.resolve("backups"), "n1", dataFolder);
+    private BackupDirectory directory(String dataDirectory) {
+        return new BackupDirectory(temp.resolve("backups"), "n1", dataDirectory);
     }
 
-    private List<Long> numbers(String dataFolder) throws IOException {
-        return folder(dataFolder).list().stream()
-                .map(BackupFolder.Entry::number)
+    private List<Long> numbers(String dataDirectory) throws IOException {
+        return directory(dataDirectory).list().stream()
+                .map(BackupDirectory.Entry::number)
                 .toList();
     }
 

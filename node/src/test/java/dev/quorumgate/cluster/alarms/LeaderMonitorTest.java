@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.TestReports;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;

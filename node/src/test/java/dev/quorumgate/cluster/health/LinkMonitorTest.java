@@ -9,7 +9,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.TestReports;
 import dev.quorumgate.common.grpc.DnsCache;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.state.command.TableQuota;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

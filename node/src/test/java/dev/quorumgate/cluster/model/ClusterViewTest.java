@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.proto.admin.StatusReply;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;

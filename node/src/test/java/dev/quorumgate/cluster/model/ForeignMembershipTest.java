@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;

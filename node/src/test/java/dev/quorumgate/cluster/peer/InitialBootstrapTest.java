@@ -20,10 +20,10 @@ import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.proto.peer.PeerServiceGrpc;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.BootstrapIds;
-import dev.quorumgate.storage.folder.NodeId;
-import dev.quorumgate.storage.folder.NodeIdentity;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.BootstrapIds;
+import dev.quorumgate.storage.directory.NodeId;
+import dev.quorumgate.storage.directory.NodeIdentity;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,7 +57,7 @@ class InitialBootstrapTest {
     /** A node that can greet and be greeted. */
     private final class Node implements AutoCloseable {
         final List<String> waiting = new CopyOnWriteArrayList<>();
-        final DataDirectory folder;
+        final DataDirectory directory;
         final RpcServer server;
         final InitialBootstrap firstStart;
         final BootstrapHandshake handshake;
@@ -67,15 +67,15 @@ class InitialBootstrapTest {
         }
 
         Node(String name, InitialMembers initialMembers, int port) throws IOException {
-            folder = DataDirectory.open(temp.resolve(name));
-            DataDirectory.Identity identity = folder.identity()
+            directory = DataDirectory.open(temp.resolve(name));
+            DataDirectory.Identity identity = directory.identity()
                     .orElse(DataDirectory.Identity.fresh(
                             name,
                             BootstrapIds.ofList(initialMembers.canonical()),
                             "folder-" + System.nanoTime(),
                             initialMembers.canonical()));
-            folder.mark(identity);
-            handshake = new BootstrapHandshake(new NodeIdentity(folder, identity), false);
+            directory.mark(identity);
+            handshake = new BootstrapHandshake(new NodeIdentity(directory, identity), false);
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
             PeerEndpoint endpoint = new PeerEndpoint(
                     identity::clusterId,
@@ -136,7 +136,7 @@ class InitialBootstrapTest {
         @Override
         public void close() throws IOException {
             server.close();
-            folder.close();
+            directory.close();
         }
     }
 
@@ -176,7 +176,7 @@ class InitialBootstrapTest {
         assertThat(second.isFounded()).isTrue();
     }
 
-    /** Their id follows from the data folders of all. */
+    /** Their id follows from the data directories of all. */
     @Test
     void formsAClusterOfFiveOnlyWhenAllArePresent() throws Exception {
         chooseAddresses("n1", "n2", "n3", "n4", "n5");
@@ -233,7 +233,7 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void refusesADataFolderOfAnEarlierClusterOfTheSameMembers() throws Exception {
+    void refusesADataDirectoryOfAnEarlierClusterOfTheSameMembers() throws Exception {
         List<Node> earlier = founded();
         earlier.forEach(this::lose);
         List<Node> others = founded();
@@ -252,9 +252,9 @@ class InitialBootstrapTest {
                 .hasMessageContaining("quorumgate member replace n1");
     }
 
-    /** The one with the wrong folder may be the first to run after a power cut; the cluster has another id, so it does no harm. */
+    /** The one with the wrong directory may be the first to run after a power cut; the cluster has another id, so it does no harm. */
     @Test
-    void startsNextToAMemberWithAnOlderDataFolder() throws Exception {
+    void startsNextToAMemberWithAnOlderDataDirectory() throws Exception {
         List<Node> earlier = founded();
         earlier.forEach(this::lose);
         List<Node> right = founded();
@@ -459,14 +459,14 @@ class InitialBootstrapTest {
         try {
             node.close();
             Files.createDirectories(temp.resolve("lost"));
-            Files.move(node.folder.path(), lost(node));
+            Files.move(node.directory.path(), lost(node));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private void bringBack(Node node) throws IOException {
-        Files.move(lost(node), node.folder.path());
+        Files.move(lost(node), node.directory.path());
     }
 
     private Path lost(Node node) {

@@ -11,16 +11,16 @@ import java.nio.file.attribute.FileTime;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files below a folder in which a node goes on writing, renaming and deleting while one looks. */
+/** The files below a directory in which a node goes on writing, renaming and deleting while one looks. */
 public final class LiveFiles {
     private LiveFiles() {}
 
     record State(long size, FileTime changed) {}
 
     /** All files there are, by path; without those that went meanwhile. */
-    public static Map<Path, State> under(Path folder) throws IOException {
+    public static Map<Path, State> under(Path directory) throws IOException {
         Map<Path, State> files = new TreeMap<>();
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 files.put(file, new State(attributes.size(), attributes.lastModifiedTime()));

@@ -16,7 +16,7 @@ import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -9,7 +9,7 @@ import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

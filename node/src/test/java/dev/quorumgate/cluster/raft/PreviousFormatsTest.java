@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Goal: what an earlier version has written means today what it meant then: each entry gives the same outcomes and the same
  * state, to the bit, and its store opens.
  *
- * <p>Method: files recorded by those versions, in {@code src/test/resources/formats}, each version in a folder of its own;
+ * <p>Method: files recorded by those versions, in {@code src/test/resources/formats}, each version in a directory of its own;
  * the README there says how they came about. A difference is a mistake in today's code, never in the files: nodes of both
  * versions would hold different things.
  */
@@ -45,8 +45,8 @@ class PreviousFormatsTest {
     Path temp;
 
     static List<Path> versions() throws IOException {
-        try (Stream<Path> folders = Files.list(FORMATS)) {
-            return folders.filter(folder -> Files.isDirectory(folder.resolve(STORE)))
+        try (Stream<Path> directories = Files.list(FORMATS)) {
+            return directories.filter(directory -> Files.isDirectory(directory.resolve(STORE)))
                     .sorted()
                     .toList();
         }
@@ -55,7 +55,7 @@ class PreviousFormatsTest {
     /** Those from log format 8 on. */
     static List<Path> versionsWithScenes() throws IOException {
         return versions().stream()
-                .filter(folder -> !folder.getFileName().toString().matches("v0\\.1(-.*)?"))
+                .filter(directory -> !directory.getFileName().toString().matches("v0\\.1(-.*)?"))
                 .toList();
     }
 

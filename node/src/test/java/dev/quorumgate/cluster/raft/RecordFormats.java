@@ -28,13 +28,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @EnabledIfSystemProperty(named = "formats.record", matches = "v.+")
 class RecordFormats {
-    private final Path folder = PreviousFormatsTest.FORMATS.resolve(System.getProperty("formats.record", ""));
+    private final Path directory = PreviousFormatsTest.FORMATS.resolve(System.getProperty("formats.record", ""));
 
     @Test
     void recordsEntries() throws Exception {
         Path store = unused(PreviousFormatsTest.STORE);
         try (OutputStream entries = compressed(Recording.ENTRIES);
-                Writer states = Files.newBufferedWriter(folder.resolve(Recording.STATES))) {
+                Writer states = Files.newBufferedWriter(directory.resolve(Recording.STATES))) {
             checkpoint(write(FormatsHistory.batches(), entries, states), store);
         }
     }
@@ -60,13 +60,13 @@ class RecordFormats {
     }
 
     private Path unused(String name) throws IOException {
-        Path path = Files.createDirectories(folder).resolve(name);
+        Path path = Files.createDirectories(directory).resolve(name);
         assertThat(path).as("a record is never made again").doesNotExist();
         return path;
     }
 
     private OutputStream compressed(String name) throws IOException {
-        return new GZIPOutputStream(Files.newOutputStream(folder.resolve(name + ".gz")));
+        return new GZIPOutputStream(Files.newOutputStream(directory.resolve(name + ".gz")));
     }
 
     /** Returns the view after the log. */

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 final class RecordedConstants {
     static final String FILE = "constants.txt";
 
-    /** Beside the folders of the versions. */
+    /** Beside the directories of the versions. */
     static final String MOVES = "moved-constants.txt";
 
     private static final String EQUALS = " = ";

@@ -38,9 +38,9 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
     private static final int FIELDS_WITH_STEPS = 7;
 
     /** Reads the two files whose names begin with {@code prefix}. They may be compressed. */
-    static Recording read(Path folder, String prefix) throws IOException {
-        try (InputStream log = open(folder, prefix + ENTRIES);
-                InputStream lines = open(folder, prefix + STATES)) {
+    static Recording read(Path directory, String prefix) throws IOException {
+        try (InputStream log = open(directory, prefix + ENTRIES);
+                InputStream lines = open(directory, prefix + STATES)) {
             List<LogEntry> entries = new ArrayList<>();
             for (LogEntry entry = LogEntry.parseDelimitedFrom(log);
                     entry != null;
@@ -57,8 +57,8 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
     }
 
     /** Reads the logs of {@link PlayedScenes}. */
-    static List<Recording> readScenes(Path folder) throws IOException {
-        Recording all = read(folder, SCENES);
+    static List<Recording> readScenes(Path directory) throws IOException {
+        Recording all = read(directory, SCENES);
         Iterator<LogEntry> entries = all.entries.iterator();
         List<Recording> scenes = new ArrayList<>();
         for (String line : all.states) {
@@ -74,10 +74,10 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
         return scenes;
     }
 
-    private static InputStream open(Path folder, String name) throws IOException {
-        return Files.exists(folder.resolve(name))
-                ? Files.newInputStream(folder.resolve(name))
-                : new GZIPInputStream(Files.newInputStream(folder.resolve(name + ".gz")));
+    private static InputStream open(Path directory, String name) throws IOException {
+        return Files.exists(directory.resolve(name))
+                ? Files.newInputStream(directory.resolve(name))
+                : new GZIPInputStream(Files.newInputStream(directory.resolve(name + ".gz")));
     }
 
     Batch batch(int position) throws IOException {

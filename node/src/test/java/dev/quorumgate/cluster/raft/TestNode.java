@@ -39,7 +39,7 @@ public final class TestNode implements Closeable {
         this.node = node;
     }
 
-    /** Starts n1 with a data folder that may have one already. */
+    /** Starts n1 with a data directory that may have one already. */
     public static TestNode start(Path storage, UUID clusterId, long snapshotEntries) throws IOException {
         return start(storage, clusterId, snapshotEntries, new AnyWrite());
     }
@@ -103,7 +103,7 @@ public final class TestNode implements Closeable {
     }
 
     /**
-     * Copies the data folder as it is on disk: what a machine has that lost its power while the node had nothing to do. A
+     * Copies the data directory as it is on disk: what a machine has that lost its power while the node had nothing to do. A
      * snapshot that is due may still be under way; then the copy is made again.
      */
     public void copyTo(Path target) throws IOException {

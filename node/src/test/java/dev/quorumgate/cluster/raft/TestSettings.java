@@ -4,7 +4,7 @@ import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -15,9 +15,9 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.DamagedBackupException;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.BootstrapIds;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.BootstrapIds;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a folder made of a backup holds what the backup holds, for another cluster; a backup that is not what it says makes no
- * folder. Method: real files; that Ratis takes such folders is shown by {@code RaftStorageInitializerTest}.
+ * Goal: a directory made of a backup holds what the backup holds, for another cluster; a backup that is not what it says makes no
+ * directory. Method: real files; that Ratis takes such directories is shown by {@code RaftStorageInitializerTest}.
  */
 class BackupRestorerTest {
     private static final Member N1 = new Member("n1", "127.0.0.1", 9191, 9192);
@@ -47,15 +47,15 @@ class BackupRestorerTest {
     private static final InitialMembers BOTH = new InitialMembers(List.of(N1, N2));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path file;
     private Path storage;
 
     @BeforeEach
     void write() throws IOException {
-        file = folder.resolve("a.qgb");
-        storage = folder.resolve("data");
+        file = directory.resolve("a.qgb");
+        storage = directory.resolve("data");
         Backups.write(3, file);
     }
 
@@ -122,7 +122,7 @@ class BackupRestorerTest {
     @Test
     void hasTheSameClusterIdOnEachMachine() throws IOException {
         BackupRestorer first = BackupRestorer.among(file, storage, "n1", BOTH);
-        BackupRestorer second = BackupRestorer.among(file, folder.resolve("other"), "n2", BOTH);
+        BackupRestorer second = BackupRestorer.among(file, directory.resolve("other"), "n2", BOTH);
 
         assertThat(first.clusterId()).isEqualTo(second.clusterId());
         assertThat(first.clusterId().toString()).isNotEqualTo(Backups.CLUSTER);
@@ -130,24 +130,24 @@ class BackupRestorerTest {
         assertThat(first.clusterId())
                 .isNotEqualTo(BackupRestorer.among(file, storage, "n1", new InitialMembers(List.of(N1)))
                         .clusterId());
-        Path other = folder.resolve("b.qgb");
+        Path other = directory.resolve("b.qgb");
         Backups.write(4, other);
         assertThat(first.clusterId())
                 .isNotEqualTo(BackupRestorer.among(other, storage, "n1", BOTH).clusterId());
     }
 
     @Test
-    void marksEachFolderAsOneWithoutVotes() throws IOException {
+    void marksEachDirectoryAsOneWithoutVotes() throws IOException {
         BackupRestorer first = BackupRestorer.among(file, storage, "n1", BOTH);
         first.run();
-        BackupRestorer again = BackupRestorer.among(file, folder.resolve("again"), "n1", BOTH);
+        BackupRestorer again = BackupRestorer.among(file, directory.resolve("again"), "n1", BOTH);
         again.run();
 
         DataDirectory.Identity identity = identity(storage);
         assertThat(identity.founded()).isFalse();
         assertThat(identity.clusterId()).isEqualTo(first.clusterId().toString());
         assertThat(identity.initialMembers()).isEqualTo(BOTH.canonical());
-        assertThat(identity(folder.resolve("again")).incarnation()).isNotEqualTo(identity.incarnation());
+        assertThat(identity(directory.resolve("again")).incarnation()).isNotEqualTo(identity.incarnation());
     }
 
     @Test
@@ -161,7 +161,7 @@ class BackupRestorerTest {
         assertThat(identity(storage)).isEqualTo(before);
     }
 
-    /** File systems put a folder into their root that is not for everybody to read. */
+    /** File systems put a directory into their root that is not for everybody to read. */
     @Test
     void keepsOtherFilesInTheRootOfAVolume() throws IOException {
         Path found = Files.createDirectories(storage.resolve("lost+found"));
@@ -175,7 +175,7 @@ class BackupRestorerTest {
 
     @ParameterizedTest(name = "at the start of a node: {0}")
     @ValueSource(booleans = {false, true})
-    void fillsAFolderWhoseLogHasItsOwnDisk(boolean isAtStart) throws IOException {
+    void fillsADirectoryWhoseLogHasItsOwnDisk(boolean isAtStart) throws IOException {
         Path otherDisk = Path.of("/dev/shm");
         assumeTrue(Files.isWritable(otherDisk), "skipped: needs a second file system");
         Path disk = Files.createTempDirectory(otherDisk, "log");
@@ -207,7 +207,7 @@ class BackupRestorerTest {
     @ParameterizedTest(name = "at the start of a node: {0}")
     @ValueSource(booleans = {false, true})
     void saysThatTheDiskOfTheLogIsMissing(boolean isAtStart) throws IOException {
-        Files.createSymbolicLink(Files.createDirectory(storage).resolve("raft"), folder.resolve("unmounted"));
+        Files.createSymbolicLink(Files.createDirectory(storage).resolve("raft"), directory.resolve("unmounted"));
 
         assertThatThrownBy(() -> run(BackupRestorer.alone(file, storage, N1), isAtStart))
                 .hasMessageContaining("mount the Raft log disk");
@@ -224,9 +224,9 @@ class BackupRestorerTest {
         }
     }
 
-    /** The node that starts with the folder runs as a different user. */
+    /** The node that starts with the directory runs as a different user. */
     @Test
-    void restoredFilesBelongToTheOwnerOfTheFolder() throws IOException {
+    void restoredFilesBelongToTheOwnerOfTheDirectory() throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: only root gives files to others");
         int nobody = 65534;
         Files.createDirectory(storage);
@@ -291,13 +291,13 @@ class BackupRestorerTest {
                 .hasMessageContaining("the number of groups of the backup is " + (honest.groups() + 1));
     }
 
-    /** Reads the snapshot in the restored folder, which must be at the log position of the backup. */
+    /** Reads the snapshot in the restored directory, which must be at the log position of the backup. */
     private StateView load(BackupRestorer restore, StateView stored) throws IOException {
         long index = stored.position().appliedIndex();
         Path snapshot = storage.resolve("raft")
                 .resolve(restore.clusterId().toString())
                 .resolve("sm/snapshot." + Backups.TERM + "_" + index);
-        Path copy = folder.resolve("copy");
+        Path copy = directory.resolve("copy");
         WorkingCopy.make(Optional.of(snapshot), copy);
         try (GroupStore store = GroupStore.open(copy, restore.clusterId().toString())) {
             GroupStore.Content content = store.load();

@@ -21,8 +21,8 @@ class PreviousBackupsTest {
     Path temp;
 
     static List<Path> versions() throws IOException {
-        try (Stream<Path> folders = Files.list(FORMATS)) {
-            return folders.filter(folder -> Files.exists(folder.resolve("backup.qgb")))
+        try (Stream<Path> directories = Files.list(FORMATS)) {
+            return directories.filter(directory -> Files.exists(directory.resolve("backup.qgb")))
                     .sorted()
                     .toList();
         }

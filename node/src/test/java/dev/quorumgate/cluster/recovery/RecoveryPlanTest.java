@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.NodeId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -60,7 +60,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void doesNotCountADamagedFolder() throws Exception {
+    void doesNotCountADamagedDirectory() throws Exception {
         RecoveryPlan plan = plan(survey("n1", 3, 100), survey("n2", 3, 80, THREE, List.of("a segment is damaged")));
 
         assertThat(plan.holdsAllAcknowledged()).isFalse();
@@ -83,8 +83,8 @@ class RecoveryPlanTest {
 
     /** An isolated leader may have appended a configuration that no other member accepted. */
     @Test
-    void usesTheConfigurationOfTheMostCompleteFolder() throws Exception {
-        FolderSummary cutOff = withConfigurationAt(survey("n1", 3, 100, List.of("n1", "n4", "n5"), List.of()), 100);
+    void usesTheConfigurationOfTheMostCompleteDirectory() throws Exception {
+        DirectorySummary cutOff = withConfigurationAt(survey("n1", 3, 100, List.of("n1", "n4", "n5"), List.of()), 100);
 
         RecoveryPlan plan = plan(cutOff, survey("n2", 5, 90));
 
@@ -93,8 +93,8 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void usesTheLatestConfigurationWhenTheMostCompleteFolderIsDamaged() throws Exception {
-        FolderSummary other = withConfigurationAt(survey("n4", 3, 90, List.of("n1", "n4", "n5"), List.of()), 80);
+    void usesTheLatestConfigurationWhenTheMostCompleteDirectoryIsDamaged() throws Exception {
+        DirectorySummary other = withConfigurationAt(survey("n4", 3, 90, List.of("n1", "n4", "n5"), List.of()), 80);
 
         RecoveryPlan plan = plan(survey("n1", 3, 100, THREE, List.of("a snapshot is damaged")), other);
 
@@ -120,8 +120,8 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void refusesFoldersOfDifferentClusters() {
-        FolderSummary other = survey("n2", 3, 100);
+    void refusesDirectoriesOfDifferentClusters() {
+        DirectorySummary other = survey("n2", 3, 100);
         DataDirectory.Identity foreign = new DataDirectory.Identity("n2", "c2", "i", "", true);
 
         assertThatThrownBy(() -> plan(survey("n1", 3, 1), withIdentity(other, foreign)))
@@ -131,23 +131,23 @@ class RecoveryPlanTest {
                                 + "of one cluster");
     }
 
-    private static RecoveryPlan plan(FolderSummary... surveys) throws RefusedForSafetyException {
+    private static RecoveryPlan plan(DirectorySummary... surveys) throws RefusedForSafetyException {
         return RecoveryPlan.of(List.of(surveys));
     }
 
-    private static FolderSummary survey(String node, long term, long index) {
+    private static DirectorySummary survey(String node, long term, long index) {
         return survey(node, term, index, THREE, List.of());
     }
 
-    private static FolderSummary survey(String node, long term, long index, List<String> voters, List<String> damage) {
-        return new FolderSummary(
+    private static DirectorySummary survey(String node, long term, long index, List<String> voters, List<String> damage) {
+        return new DirectorySummary(
                 Path.of("/data", node),
                 new DataDirectory.Identity(node, "c1", "i-" + node, "", true),
                 OptionalLong.of(term),
                 OptionalLong.empty(),
                 new LogPosition(term, index),
                 new ClusterConfiguration(1, members(voters.toArray(String[]::new)), List.of()),
-                new FolderSummary.Contents(1, 2, 3),
+                new DirectorySummary.Contents(1, 2, 3),
                 damage,
                 ApplyFaults.NONE);
     }
@@ -158,14 +158,14 @@ class RecoveryPlanTest {
                 .toList();
     }
 
-    private static FolderSummary withConfigurationAt(FolderSummary survey, long index) {
+    private static DirectorySummary withConfigurationAt(DirectorySummary survey, long index) {
         return withConfiguration(
                 survey, new ClusterConfiguration(index, survey.configuration().voters(), List.of()));
     }
 
-    private static FolderSummary withConfiguration(FolderSummary survey, ClusterConfiguration configuration) {
-        return new FolderSummary(
-                survey.folder(),
+    private static DirectorySummary withConfiguration(DirectorySummary survey, ClusterConfiguration configuration) {
+        return new DirectorySummary(
+                survey.directory(),
                 survey.identity(),
                 survey.term(),
                 survey.snapshotIndex(),
@@ -176,9 +176,9 @@ class RecoveryPlanTest {
                 ApplyFaults.NONE);
     }
 
-    private static FolderSummary withIdentity(FolderSummary survey, DataDirectory.Identity identity) {
-        return new FolderSummary(
-                survey.folder(),
+    private static DirectorySummary withIdentity(DirectorySummary survey, DataDirectory.Identity identity) {
+        return new DirectorySummary(
+                survey.directory(),
                 identity,
                 survey.term(),
                 survey.snapshotIndex(),

@@ -12,7 +12,7 @@ import dev.quorumgate.cluster.raft.TestNode;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.backup.DamagedBackupException;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the folder of a dead node is read to its last entry, and the new folder has the content that the plan promises.
- * Method: real Ratis writes the folder, which is copied while it runs, as after a crash.
+ * Goal: the directory of a dead node is read to its last entry, and the new directory has the content that the plan promises.
+ * Method: real Ratis writes the directory, which is copied while it runs, as after a crash.
  */
 @Tag("slow")
 class RecoveryTest {
@@ -46,15 +46,15 @@ class RecoveryTest {
     private static final String LIST = "n1=127.0.0.1:1:2,n2=127.0.0.1:3:4";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path data;
     private StateView last = StateView.EMPTY;
 
     @BeforeEach
-    void leaveAFolder() throws Exception {
-        data = folder.resolve("data");
-        try (TestNode node = TestNode.start(folder.resolve("running"), CLUSTER, 20)) {
+    void leaveADirectory() throws Exception {
+        data = directory.resolve("data");
+        try (TestNode node = TestNode.start(directory.resolve("running"), CLUSTER, 20)) {
             node.fill(1, 40);
             await().until(() -> node.snapshotIndex() > 20);
             node.fill(2, 5);
@@ -65,11 +65,11 @@ class RecoveryTest {
     }
 
     @Test
-    void plansWithAllAvailableFolders() throws Exception {
+    void plansWithAllAvailableDirectories() throws Exception {
         RecoveryPlan plan = plan();
 
         assertThat(plan.last().index()).isEqualTo(last.position().appliedIndex());
-        assertThat(plan.best().contents()).isEqualTo(FolderSummary.Contents.of(last));
+        assertThat(plan.best().contents()).isEqualTo(DirectorySummary.Contents.of(last));
         assertThat(plan.best().damage()).isEmpty();
         assertThat(plan.best().snapshotIndex().orElseThrow())
                 .isPositive()
@@ -95,9 +95,9 @@ class RecoveryTest {
         Map<String, Long> before = files(data.resolve("raft"));
         Recovery.Done done = recover();
 
-        assertThat(done.copy()).isEqualTo(folder.resolve("data.before-recovery-20260102T030405Z"));
+        assertThat(done.copy()).isEqualTo(directory.resolve("data.before-recovery-20260102T030405Z"));
         assertThat(files(done.copy().resolve("raft"))).isEqualTo(before);
-        BackupFile.Facts facts = BackupFile.verify(folder.resolve("data.recovered.qgb"));
+        BackupFile.Facts facts = BackupFile.verify(directory.resolve("data.recovered.qgb"));
         assertThat(facts.hash()).isEqualTo(last.position().comparableHash());
         assertThat(facts.manifest().position().index())
                 .isEqualTo(last.position().appliedIndex());
@@ -115,12 +115,12 @@ class RecoveryTest {
 
         assertThatThrownBy(this::recover)
                 .isInstanceOf(RefusedForSafetyException.class)
-                .hasMessageContaining("was recovered before: there is '" + folder.resolve("data.before-recovery-"));
+                .hasMessageContaining("was recovered before: there is '" + directory.resolve("data.before-recovery-"));
         assertThat(files(data.resolve("raft"))).isEqualTo(recovered);
     }
 
     @Test
-    void keepsTheFolderInPlaceWhenItFails() throws Exception {
+    void keepsTheDirectoryInPlaceWhenItFails() throws Exception {
         Map<String, Long> before = files(data.resolve("raft"));
 
         assertThatThrownBy(() -> recover(file -> Files.writeString(file, "no backup any more")))
@@ -134,9 +134,9 @@ class RecoveryTest {
     @Tag("long")
     @Test
     void replacesTheFilesOfAKilledRun() throws Exception {
-        Files.writeString(folder.resolve("data.recovered.qgb.part"), "half");
-        Files.writeString(folder.resolve("data.recovered.qgb"), "of another time");
-        Files.createDirectories(folder.resolve("data.recovering/raft/half"));
+        Files.writeString(directory.resolve("data.recovered.qgb.part"), "half");
+        Files.writeString(directory.resolve("data.recovered.qgb"), "of another time");
+        Files.createDirectories(directory.resolve("data.recovering/raft/half"));
 
         Recovery.Done done = recover();
 
@@ -148,7 +148,7 @@ class RecoveryTest {
 
     @Tag("long")
     @Test
-    void reportsWhereAKilledRunMovedTheFolder() throws Exception {
+    void reportsWhereAKilledRunMovedTheDirectory() throws Exception {
         Path copy = recover().copy();
         WorkingCopy.delete(data);
 
@@ -161,28 +161,28 @@ class RecoveryTest {
 
     @Test
     void movesTheTargetOfALink() throws Exception {
-        Path link = Files.createSymbolicLink(folder.resolve("link"), data);
+        Path link = Files.createSymbolicLink(directory.resolve("link"), data);
 
         try (RecoverySources survivors = RecoverySources.take(List.of(link))) {
             new Recovery(survivors.plan(), "test", NOW).apply((file, storage) -> BackupRestorer.alone(file, storage, MEMBER));
         }
 
         assertThat(link).isSymbolicLink();
-        assertThat(folder.resolve("data.before-recovery-20260102T030405Z")).isDirectory();
+        assertThat(directory.resolve("data.before-recovery-20260102T030405Z")).isDirectory();
         assertThat(link.resolve("identity")).exists();
     }
 
-    /** {@code BadDayTest} recovers such a folder. */
+    /** {@code BadDayTest} recovers such a directory. */
     @Test
     void keepsTheOldContentOfAVolumeInsideIt() throws Exception {
         Path root = Path.of("/dev/shm");
         assumeTrue(Files.isDirectory(root));
 
-        assertThat(new FolderSwap(root, NOW).copy()).isEqualTo(root.resolve("shm.before-recovery-20260102T030405Z"));
+        assertThat(new DirectorySwap(root, NOW).copy()).isEqualTo(root.resolve("shm.before-recovery-20260102T030405Z"));
     }
 
     @Test
-    void doesNotCountAFolderThatWasNeverUsed() throws Exception {
+    void doesNotCountADirectoryThatWasNeverUsed() throws Exception {
         try (DataDirectory opened = DataDirectory.open(data)) {
             opened.mark(DataDirectory.Identity.fresh("n1", CLUSTER.toString(), "i2", ""));
         }
@@ -197,7 +197,7 @@ class RecoveryTest {
     }
 
     @Test
-    void doesNotCountAFolderWithoutItsVote() throws Exception {
+    void doesNotCountADirectoryWithoutItsVote() throws Exception {
         Files.delete(under(data, "/current/raft-meta").get(0));
 
         RecoveryPlan plan = plan();
@@ -264,22 +264,22 @@ class RecoveryTest {
     /** As when the operator took the nodes for broken that only had to be started. */
     @Test
     void refusesWithAMajorityPresentUnlessTheClusterIsNamed() {
-        String folderName = data.toString();
+        String directoryName = data.toString();
         StringWriter words = new StringWriter();
 
-        assertThat(run(words, "recover", "apply", folderName, "--yes")).isEqualTo(6);
+        assertThat(run(words, "recover", "apply", directoryName, "--yes")).isEqualTo(6);
         assertThat(words.toString())
                 .contains("a majority of the voters; start these nodes again", "--force " + CLUSTER);
-        assertThat(run(words, "recover", "apply", folderName, "--yes", "--force", "another"))
+        assertThat(run(words, "recover", "apply", directoryName, "--yes", "--force", "another"))
                 .isEqualTo(2);
-        assertThat(run(words, "recover", "apply", folderName, "--node", "n7")).isEqualTo(2);
+        assertThat(run(words, "recover", "apply", directoryName, "--node", "n7")).isEqualTo(2);
         assertThat(data.resolveSibling("data.recovered.qgb")).doesNotExist();
 
         assertThat(run(
                         words,
                         "recover",
                         "apply",
-                        folderName,
+                        directoryName,
                         "--yes",
                         "--force",
                         CLUSTER.toString(),
@@ -296,7 +296,7 @@ class RecoveryTest {
     }
 
     @Test
-    void refusesAFolderInUse() throws Exception {
+    void refusesADirectoryInUse() throws Exception {
         try (DataDirectory used = DataDirectory.open(data)) {
             assertThatThrownBy(() -> RecoverySources.take(List.of(used.path())))
                     .isInstanceOf(RefusedForSafetyException.class)
@@ -398,9 +398,9 @@ class RecoveryTest {
         }
     }
 
-    /** The names beside the folder, and its own. */
+    /** The names beside the directory, and its own. */
     private List<String> beside() throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             return all.map(each -> each.getFileName().toString()).sorted().toList();
         }
     }
@@ -416,7 +416,7 @@ class RecoveryTest {
         return lines.subList(1, lines.size());
     }
 
-    /** Sizes of all files below a folder. */
+    /** Sizes of all files below a directory. */
     private static Map<String, Long> files(Path path) throws IOException {
         Map<String, Long> sizes = new TreeMap<>();
         try (Stream<Path> all = Files.walk(path)) {

@@ -6,15 +6,15 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.recovery.RunningVoters.Kind;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.NodeId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a new cluster is made when the old one cannot be at work any more, and only then. The folder of n3 is here. */
+/** Goal: a new cluster is made when the old one cannot be at work any more, and only then. The directory of n3 is here. */
 class RunningVotersTest {
     private static final List<Member> VOTERS = List.of(voter("n1"), voter("n2"), voter("n3"), voter("n4"), voter("n5"));
 
@@ -41,7 +41,7 @@ class RunningVotersTest {
     }
 
     @Test
-    void countsTheAvailableFolders() {
+    void countsTheAvailableDirectories() {
         assertThat(objection("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT))
                 .startsWith("the nodes that own these directories can restore quorum: n1 answers; n2 answers");
         assertThat(objection("", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
@@ -58,14 +58,14 @@ class RunningVotersTest {
 
     private static RecoveryPlan plan() {
         ClusterConfiguration members = new ClusterConfiguration(7, VOTERS, List.of());
-        FolderSummary survey = new FolderSummary(
+        DirectorySummary survey = new DirectorySummary(
                 Path.of("data"),
                 DataDirectory.Identity.fresh("n3", "cluster", "i", "").founding(),
                 OptionalLong.of(1),
                 OptionalLong.empty(),
                 new LogPosition(1, 9),
                 members,
-                new FolderSummary.Contents(0, 0, 0),
+                new DirectorySummary.Contents(0, 0, 0),
                 List.of(),
                 ApplyFaults.NONE);
         return new RecoveryPlan(

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.reports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.SampleReport;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.reports;
 
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -8,19 +8,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A certificate authority in a folder, created by {@code scripts/test-ca}. */
+/** A certificate authority in a directory, created by {@code scripts/test-ca}. */
 public final class TestCa {
     private static final Path SCRIPT = Path.of("../scripts/test-ca");
 
-    private final Path folder;
+    private final Path directory;
 
-    public TestCa(Path folder) {
-        this.folder = folder;
+    public TestCa(Path directory) {
+        this.directory = directory;
     }
 
     /** Certificates for each name as the script takes them, valid for so many days. */
     public TestCa sign(int days, String... names) {
-        List<String> command = new ArrayList<>(List.of(SCRIPT.toString(), "--days=" + days, folder.toString()));
+        List<String> command = new ArrayList<>(List.of(SCRIPT.toString(), "--days=" + days, directory.toString()));
         command.addAll(Arrays.asList(names));
         try {
             Process process =
@@ -39,11 +39,11 @@ public final class TestCa {
     }
 
     public Path caCerts() {
-        return folder.resolve("ca.crt");
+        return directory.resolve("ca.crt");
     }
 
     /** A certificate with its key, held against this authority. */
     public PemFiles files(String name) {
-        return new PemFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"), caCerts());
+        return new PemFiles(directory.resolve(name + ".crt"), directory.resolve(name + ".key"), caCerts());
     }
 }

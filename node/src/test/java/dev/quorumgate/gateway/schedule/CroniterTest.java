@@ -91,14 +91,14 @@ class CroniterTest {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void schedulesAgreeWithCroniter() throws IOException, InterruptedException {
         boolean isFetched = run(new ProcessBuilder(FETCH.toString(), "croniter"));
         assumeTrue(isFetched || "true".equals(System.getenv("CI")), "skipped: croniter cannot be fetched");
         assertThat(isFetched).as("croniter was fetched").isTrue();
-        String library = Files.readString(folder.resolve("out")).strip();
+        String library = Files.readString(directory.resolve("out")).strip();
         List<String> expressions = new ArrayList<>(FIXED);
         Random random = new Random(1);
         for (int i = 0; i < RANDOM_EXPRESSIONS; i++) {
@@ -106,14 +106,14 @@ class CroniterTest {
         }
         String rest = "|" + String.join(" ", ZONES) + "|" + FIRST_YEAR + "|" + (FIRST_YEAR + YEARS);
         Path input = Files.write(
-                folder.resolve("in"),
+                directory.resolve("in"),
                 expressions.stream().map(text -> text + rest).toList());
         ProcessBuilder python = new ProcessBuilder("python3", "-B", "-c", SCRIPT).redirectInput(input.toFile());
         python.environment().put("PYTHONPATH", library);
-        assertThat(run(python)).as(Files.readString(folder.resolve("err"))).isTrue();
+        assertThat(run(python)).as(Files.readString(directory.resolve("err"))).isTrue();
 
         SoftAssertions softly = new SoftAssertions();
-        try (var lines = Files.newBufferedReader(folder.resolve("out"), UTF_8)) {
+        try (var lines = Files.newBufferedReader(directory.resolve("out"), UTF_8)) {
             for (String text : expressions) {
                 for (String zone : ZONES) {
                     List<String> theirs = List.of(lines.readLine().split(" ", -1));
@@ -169,8 +169,8 @@ class CroniterTest {
     }
 
     private boolean run(ProcessBuilder command) throws IOException, InterruptedException {
-        Process process = command.redirectOutput(folder.resolve("out").toFile())
-                .redirectError(folder.resolve("err").toFile())
+        Process process = command.redirectOutput(directory.resolve("out").toFile())
+                .redirectError(directory.resolve("err").toFile())
                 .start();
         try {
             return process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * intended change, {@code -Dgolden.write=true} writes them again, so that the difference can be reviewed.
  */
 class GoldenFilesTest {
-    private static final Path FOLDER = Path.of("src/test/resources/dev/quorumgate/gateway/scrape/golden");
+    private static final Path DIRECTORY = Path.of("src/test/resources/dev/quorumgate/gateway/scrape/golden");
     private static TestGateway gateway = new TestGateway();
 
     @BeforeAll
@@ -47,9 +47,9 @@ class GoldenFilesTest {
         String scraped = gateway.text(accept);
 
         if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(FOLDER.resolve(file), scraped);
+            Files.writeString(DIRECTORY.resolve(file), scraped);
         }
-        assertThat(scraped).isEqualTo(Files.readString(FOLDER.resolve(file)));
+        assertThat(scraped).isEqualTo(Files.readString(DIRECTORY.resolve(file)));
     }
 
     @Test
@@ -67,7 +67,7 @@ class GoldenFilesTest {
     }
 
     private static List<MetricFamily> pushed() throws IOException {
-        return Stream.of(Files.readString(FOLDER.resolve("pushed.textproto")).split("---\n"))
+        return Stream.of(Files.readString(DIRECTORY.resolve("pushed.textproto")).split("---\n"))
                 .map(GoldenFilesTest::parsed)
                 .toList();
     }

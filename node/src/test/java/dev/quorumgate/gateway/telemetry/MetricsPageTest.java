@@ -15,7 +15,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -32,14 +32,14 @@ class AccessTest {
     private static final String HASH = "$2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private TestServer server;
 
     @BeforeEach
     void start() throws IOException {
         Path config = Files.writeString(
-                folder.resolve("web.yml"),
+                directory.resolve("web.yml"),
                 "basic_auth_users: {etl: H, prometheus: H, ops: H, guest: H}".replace("H", HASH));
         server = TestServer.with()
                 .webConfig(config)
@@ -311,7 +311,7 @@ class AccessTest {
     })
     void onlyAVerifiedCertificateNamesAUser(String type, String user, int status) throws IOException {
         Path config = Files.writeString(
-                folder.resolve("tls.yml"),
+                directory.resolve("tls.yml"),
                 TestCertificates.server("ec") + "  client_auth_type: " + type + "\n  client_ca_file: "
                         + TestCertificates.certificate("ca"));
         try (TestServer tls =

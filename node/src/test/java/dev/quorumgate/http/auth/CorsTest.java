@@ -44,7 +44,7 @@ class CorsTest {
             "Authorization: Basic " + Base64.getEncoder().encodeToString(Bytes.utf8("alice:secret"));
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     /** Allows only the shop, and has no passwords. */
     private static TestServer open;
@@ -238,7 +238,7 @@ class CorsTest {
     }
 
     private static TestServer.Setup allowingAll(String file, String webConfig) throws IOException {
-        return TestServer.with().corsOrigin(SHOP + "|.*").webConfig(Files.writeString(folder.resolve(file), webConfig));
+        return TestServer.with().corsOrigin(SHOP + "|.*").webConfig(Files.writeString(directory.resolve(file), webConfig));
     }
 
     private static Reply preflight(TestServer server, String method, String target, String origin) throws IOException {

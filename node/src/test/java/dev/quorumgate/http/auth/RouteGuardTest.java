@@ -35,7 +35,7 @@ class RouteGuardTest {
     private static final String ALICE = basic("alice:secret");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest(name = "{0} {1}, {2}")
     @MethodSource("strangers")
@@ -144,7 +144,7 @@ class RouteGuardTest {
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("healthPaths")
     void opensHealthAloneWhereThatIsWanted(String method, String target, int status) throws IOException {
-        Path file = Files.writeString(folder.resolve("web.yml"), USERS);
+        Path file = Files.writeString(directory.resolve("web.yml"), USERS);
         try (TestServer server = TestServer.with()
                 .webConfig(file)
                 .publicHealth()
@@ -186,7 +186,7 @@ class RouteGuardTest {
 
     @Test
     void reloadsTheFileAndKeepsTheLastValidOne() throws IOException {
-        Path file = Files.writeString(folder.resolve("web.yml"), USERS);
+        Path file = Files.writeString(directory.resolve("web.yml"), USERS);
         try (TestServer server = TestServer.with().webConfig(file).start();
                 Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
             assertThat(server.get("/-/healthy", ALICE).status()).isEqualTo(200);
@@ -224,7 +224,7 @@ class RouteGuardTest {
 
     private TestServer start(String config) throws IOException {
         return TestServer.with()
-                .webConfig(Files.writeString(folder.resolve("web.yml"), config))
+                .webConfig(Files.writeString(directory.resolve("web.yml"), config))
                 .start();
     }
 }

@@ -62,7 +62,7 @@ class OtlpGrpcTest {
     private int port;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AfterEach
     void close() throws Exception {
@@ -231,7 +231,7 @@ class OtlpGrpcTest {
 
     @Test
     void aClientNeedsItsPasswordAndItsRight() throws IOException {
-        TestServer server = start(TestServer.with().webConfig(Files.writeString(folder.resolve("web.yml"), USERS)));
+        TestServer server = start(TestServer.with().webConfig(Files.writeString(directory.resolve("web.yml"), USERS)));
         server.rules("access: [{user: alice, match: '{job=\"etl\"}', may: push}]");
         var stub = stub(InsecureChannelCredentials.create());
 
@@ -250,9 +250,9 @@ class OtlpGrpcTest {
 
     @Test
     void aCertificateNamesItsClientAndNewCertificatesNeedNoRestart() throws IOException {
-        TestCa first = new TestCa(folder.resolve("first")).sign(1, "localhost", "alice");
-        TestCa second = new TestCa(folder.resolve("second")).sign(1, "localhost", "alice");
-        Path file = Files.writeString(folder.resolve("web.yml"), tls("first"));
+        TestCa first = new TestCa(directory.resolve("first")).sign(1, "localhost", "alice");
+        TestCa second = new TestCa(directory.resolve("second")).sign(1, "localhost", "alice");
+        Path file = Files.writeString(directory.resolve("web.yml"), tls("first"));
         TestServer server = start(TestServer.with().webConfig(file));
         server.rules("access: [{user: alice, may: push}]");
 
@@ -271,9 +271,9 @@ class OtlpGrpcTest {
                 .until(() -> !stub(credentials(second, "alice")).export(ROWS).hasPartialSuccess());
     }
 
-    private static String tls(String folder) {
+    private static String tls(String directory) {
         return "tls_server_config: {cert_file: F/localhost.crt, key_file: F/localhost.key, client_ca_file: F/ca.crt, client_auth_type: RequireAndVerifyClientCert}"
-                .replace("F/", folder + "/");
+                .replace("F/", directory + "/");
     }
 
     private static ChannelCredentials credentials(TestCa authority, String name) throws IOException {

@@ -33,7 +33,7 @@ class DeparturesTest {
     private static final String NEXT = push("b");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** What HTTP/1.1 is spoken over. */
     enum Transport {
@@ -237,7 +237,7 @@ class DeparturesTest {
     private TestServer start(Transport transport, TestServer.Setup setup) throws IOException {
         return transport == Transport.PLAIN
                 ? setup.start()
-                : setup.webConfig(Files.writeString(folder.resolve("web.yml"), TestCertificates.server("ec")))
+                : setup.webConfig(Files.writeString(directory.resolve("web.yml"), TestCertificates.server("ec")))
                         .start();
     }
 

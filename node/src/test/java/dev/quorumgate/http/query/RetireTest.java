@@ -102,15 +102,15 @@ class RetireTest {
     }
 
     @Test
-    void theStoreKeepsAllThatAnUndoNeeds(@TempDir Path folder) throws IOException {
+    void theStoreKeepsAllThatAnUndoNeeds(@TempDir Path directory) throws IOException {
         server.log.useFormat(LogFormat.FITTING_KEYS);
         play("a:hourly b:fails b:expires c:pings c:deletes d:refused");
         assertThat(retire("").text()).contains("\"deleted\":4");
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), "c")) {
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), "c")) {
             store.load();
-            store.checkpoint(server.log.latest(), 1, folder.resolve("snapshot"));
+            store.checkpoint(server.log.latest(), 1, directory.resolve("snapshot"));
         }
-        try (GroupStore store = GroupStore.open(folder.resolve("snapshot"), "c")) {
+        try (GroupStore store = GroupStore.open(directory.resolve("snapshot"), "c")) {
             assertThat(Views.dump(store.load().groups())).isEqualTo(Views.dump(server.log.latest()));
         }
     }

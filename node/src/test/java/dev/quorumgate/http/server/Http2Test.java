@@ -27,7 +27,7 @@ class Http2Test {
     private static final String GROUP = "/metrics/job/a";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void continuesWithOtherRequestsWhenOneIsCancelled() throws Exception {
@@ -185,7 +185,7 @@ class Http2Test {
     }
 
     private TestServer start(TestServer.Setup setup) throws IOException {
-        return setup.webConfig(Files.writeString(folder.resolve("web.yml"), TestCertificates.server("ec")))
+        return setup.webConfig(Files.writeString(directory.resolve("web.yml"), TestCertificates.server("ec")))
                 .start();
     }
 }

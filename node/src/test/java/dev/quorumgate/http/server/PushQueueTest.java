@@ -82,9 +82,9 @@ class PushQueueTest {
     }
 
     @Test
-    void aWrongPasswordNeedsNoTurn(@TempDir Path folder) throws IOException {
+    void aWrongPasswordNeedsNoTurn(@TempDir Path directory) throws IOException {
         Path config = Files.writeString(
-                folder.resolve("web.yml"),
+                directory.resolve("web.yml"),
                 "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n");
         try (TestServer server =
                 TestServer.with().oneAtATime(10).webConfig(config).start()) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class TlsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"rsa", "pkcs1", "ec", "sec1", "ed"})
@@ -169,8 +169,8 @@ class TlsTest {
 
     @Test
     void reloadsCertificatesAndKeepsTheOldOneIfTheNewOneIsInvalid() throws Exception {
-        Path certificate = Files.copy(TestCertificates.certificate("rsa"), folder.resolve("tls.crt"));
-        Path key = Files.copy(TestCertificates.key("rsa"), folder.resolve("tls.key"));
+        Path certificate = Files.copy(TestCertificates.certificate("rsa"), directory.resolve("tls.crt"));
+        Path key = Files.copy(TestCertificates.key("rsa"), directory.resolve("tls.key"));
         String config = "tls_server_config: {cert_file: tls.crt, key_file: tls.key}\n";
         try (TestServer server = start(config);
                 Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
@@ -183,7 +183,7 @@ class TlsTest {
                     .singleElement()
                     .asString()
                     .startsWith("the new certificates are unusable; the node keeps the old ones: "
-                            + folder.resolve("web.yml") + ":1:")
+                            + directory.resolve("web.yml") + ":1:")
                     .contains("tls.crt' contains a block")
                     .doesNotContain("MIIB");
             assertThat(Curl.get(server, "/-/healthy").output()).isEqualTo("OK 200 2");
@@ -200,12 +200,12 @@ class TlsTest {
         try (TestServer server = start(TestCertificates.server("rsa"));
                 Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
             Files.writeString(
-                    folder.resolve("web.yml"), "tls_server_config: {cert_file: new.crt, key_file: new.key}\n");
+                    directory.resolve("web.yml"), "tls_server_config: {cert_file: new.crt, key_file: new.key}\n");
             await().until(() -> !logs.events().isEmpty());
             assertThat(Curl.certificate(server)).contains("CN=rsa");
 
-            Files.copy(TestCertificates.certificate("ec"), folder.resolve("new.crt"));
-            Files.copy(TestCertificates.key("ec"), folder.resolve("new.key"));
+            Files.copy(TestCertificates.certificate("ec"), directory.resolve("new.crt"));
+            Files.copy(TestCertificates.key("ec"), directory.resolve("new.key"));
 
             await().untilAsserted(() -> assertThat(Curl.certificate(server)).contains("CN=ec"));
         }
@@ -268,7 +268,7 @@ class TlsTest {
 
     private TestServer start(String config) throws IOException {
         return TestServer.with()
-                .webConfig(Files.writeString(folder.resolve("web.yml"), config))
+                .webConfig(Files.writeString(directory.resolve("web.yml"), config))
                 .start();
     }
 }

@@ -33,8 +33,8 @@ class WebConfigFileTest {
                 USERS + "unknown: 1",
                 USERS + "tls_server_config: {cert_file: lost.crt, key_file: lost.key}"
             })
-    void keepsTheLastValidFileAndReportsTheProblem(String text, @TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("web.yml"), USERS);
+    void keepsTheLastValidFileAndReportsTheProblem(String text, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("web.yml"), USERS);
         try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
             WebConfigFile.State valid = config.state();
             config.follow();

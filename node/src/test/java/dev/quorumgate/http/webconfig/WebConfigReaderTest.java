@@ -174,9 +174,9 @@ class WebConfigReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsAFileWithAByteOrderMark(String charset, @TempDir Path folder) throws Exception {
+    void readsAFileWithAByteOrderMark(String charset, @TempDir Path directory) throws Exception {
         String text = "\uFEFFbasic_auth_users:\r\n  a: " + HASH + "\r\n";
-        Path file = Files.write(folder.resolve("web.yml"), text.getBytes(Charset.forName(charset)));
+        Path file = Files.write(directory.resolve("web.yml"), text.getBytes(Charset.forName(charset)));
 
         assertThat(WebConfigFile.open(Optional.of(file)).state().config().passwords())
                 .containsOnlyKeys("a");
@@ -195,27 +195,27 @@ class WebConfigReaderTest {
     }
 
     @Test
-    void reportsAllUnusableFiles(@TempDir Path folder) throws Exception {
+    void reportsAllUnusableFiles(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
-                folder.resolve("web.yml"),
+                directory.resolve("web.yml"),
                 TLS + "  client_ca: none\n" + "  client_auth_type: RequireAndVerifyClientCert\n");
-        Files.write(folder.resolve("b"), new byte[] {(byte) 0xFF});
+        Files.write(directory.resolve("b"), new byte[] {(byte) 0xFF});
 
         assertThatThrownBy(() -> WebConfigFile.open(Optional.of(file)))
                 .isInstanceOfSatisfying(
                         InvalidWebConfigException.class,
                         e -> assertThat(e.problems())
                                 .containsExactly(
-                                        file + ":2:14: file '" + folder.resolve("a") + "' does not exist",
-                                        file + ":3:13: file '" + folder.resolve("b")
+                                        file + ":2:14: file '" + directory.resolve("a") + "' does not exist",
+                                        file + ":3:13: file '" + directory.resolve("b")
                                                 + "' is not a text file: it contains bytes that are not UTF-8",
                                         file + ":4:14: the inline value contains "
                                                 + "no certificate (-----BEGIN CERTIFICATE-----)"));
     }
 
     @Test
-    void reportsAMissingFile(@TempDir Path folder) {
-        Path file = folder.resolve("web.yml");
+    void reportsAMissingFile(@TempDir Path directory) {
+        Path file = directory.resolve("web.yml");
 
         assertThatThrownBy(() -> WebConfigFile.open(Optional.of(file)))
                 .hasMessage(file + ":1:1: file '" + file + "' does not exist");

@@ -54,7 +54,7 @@ class MixedModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void checkedCommandsKeepEachAcknowledgedValueInTheScrape(long seed, @TempDir Path folder) throws IOException {
+    void checkedCommandsKeepEachAcknowledgedValueInTheScrape(long seed, @TempDir Path directory) throws IOException {
         MixedLog log = new MixedLog(seed, false);
         for (int i = 0; i < ENTRIES; i++) {
             Batch batch = sometimesTight(log.next(running, LogFormat.NEWEST));
@@ -81,7 +81,7 @@ class MixedModelTest {
             new Effect(before.rules().document(), earlier, scrape)
                     .assertIsThatOf(batch.commands().get(last), outcome);
         }
-        assertThat(Views.dump(throughStore(running, folder))).isEqualTo(Views.dump(running));
+        assertThat(Views.dump(throughStore(running, directory))).isEqualTo(Views.dump(running));
     }
 
     /** Unchecked pushes may hide each other. */
@@ -163,12 +163,12 @@ class MixedModelTest {
         return series;
     }
 
-    private static StateView throughStore(StateView view, Path folder) throws IOException {
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), "c")) {
+    private static StateView throughStore(StateView view, Path directory) throws IOException {
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), "c")) {
             store.load();
-            store.checkpoint(view, 1, folder.resolve("snapshot"));
+            store.checkpoint(view, 1, directory.resolve("snapshot"));
         }
-        try (GroupStore store = GroupStore.open(folder.resolve("snapshot"), "c")) {
+        try (GroupStore store = GroupStore.open(directory.resolve("snapshot"), "c")) {
             return store.load().groups();
         }
     }

@@ -55,7 +55,7 @@ class RandomShapesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void everyCommandWorksWithBoundedEntries(long seed, @TempDir Path folder) throws IOException {
+    void everyCommandWorksWithBoundedEntries(long seed, @TempDir Path directory) throws IOException {
         random = new Random(new SplittableRandom(seed).nextLong());
         replica.limitTrash(random.nextBoolean() ? Long.MAX_VALUE : 2 << 20);
         replica.run(rules());
@@ -74,7 +74,7 @@ class RandomShapesTest {
         replica.workOffBacklog();
 
         assertThat(replica.view().byKey().size()).isZero();
-        assertReplayFromSnapshot(folder);
+        assertReplayFromSnapshot(directory);
     }
 
     private void fill() {
@@ -163,15 +163,15 @@ class RandomShapesTest {
     }
 
     /** The snapshot is taken while there is a backlog. A loaded store has other trees and arrays, on which no count may depend. */
-    private void assertReplayFromSnapshot(Path folder) throws IOException {
+    private void assertReplayFromSnapshot(Path directory) throws IOException {
         StateView view = StateView.EMPTY;
         boolean isLoaded = false;
         for (Batch batch : replica.log()) {
             view = CommandExecutor.apply(view, batch).next();
             if (!isLoaded && !view.backlog().isEmpty()) {
-                try (GroupStore store = GroupStore.open(folder.resolve("live"), "shapes")) {
+                try (GroupStore store = GroupStore.open(directory.resolve("live"), "shapes")) {
                     store.load();
-                    store.checkpoint(view, 1, folder.resolve("snapshot"));
+                    store.checkpoint(view, 1, directory.resolve("snapshot"));
                     StateView loaded = store.load().groups();
                     assertThat(loaded.backlog()).isEqualTo(view.backlog());
                     assertThat(loaded.rules()).isEqualTo(view.rules());

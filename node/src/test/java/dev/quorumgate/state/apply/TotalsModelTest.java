@@ -43,7 +43,7 @@ class TotalsModelTest {
     }
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final TotalsReplica totals = new TotalsReplica();
     private final Map<String, Total> model = new TreeMap<>();
@@ -57,7 +57,7 @@ class TotalsModelTest {
         boolean expires = seed % 3 != 0;
         totals.rule("aggregate: true, drop_labels: session" + (expires ? ", expire_series_after: 10s" : ""));
         for (int round = 0; round < 3; round++) {
-            try (GroupStore store = GroupStore.open(folder.resolve("live"), "c")) {
+            try (GroupStore store = GroupStore.open(directory.resolve("live"), "c")) {
                 StateView loaded = store.load().groups();
                 if (round > 0) {
                     assertThat(Views.dump(loaded)).isEqualTo(Views.dump(totals.replica.view()));
@@ -73,9 +73,9 @@ class TotalsModelTest {
                         store.write(totals.replica.view());
                     }
                 }
-                store.checkpoint(totals.replica.view(), 1, folder.resolve("snapshot" + round));
+                store.checkpoint(totals.replica.view(), 1, directory.resolve("snapshot" + round));
             }
-            WorkingCopy.make(Optional.of(folder.resolve("snapshot" + round)), folder.resolve("live"));
+            WorkingCopy.make(Optional.of(directory.resolve("snapshot" + round)), directory.resolve("live"));
         }
         assertThat(replayed().position()).isEqualTo(totals.replica.view().position());
     }

@@ -40,23 +40,23 @@ class GroupStoreTest {
     private static final String CLUSTER = "c1";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A member is replaced for damage. */
     @Test
     void anIoErrorIsNoDamage() throws IOException {
-        Path gone = Files.createDirectories(folder.resolve("gone"));
+        Path gone = Files.createDirectories(directory.resolve("gone"));
 
-        assertThatThrownBy(() -> ReadOnlyStore.open(gone, folder.resolve("snapshot")))
+        assertThatThrownBy(() -> ReadOnlyStore.open(gone, directory.resolve("snapshot")))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(CorruptStoreException.class)
-                .hasMessageStartingWith("the store in '" + folder.resolve("snapshot") + "' cannot be opened: ");
+                .hasMessageStartingWith("the store in '" + directory.resolve("snapshot") + "' cannot be opened: ");
     }
 
     @Test
     void theManifestOfASnapshotStaysSmall() throws IOException {
-        Path snapshot = folder.resolve("snapshot");
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        Path snapshot = directory.resolve("snapshot");
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             StateView groups = store.load().groups();
             for (int i = 0; i < 200; i++) {
                 // The MANIFEST has the last key of each file.
@@ -88,7 +88,7 @@ class GroupStoreTest {
             default -> new RandomRunLog(seed).batches(200);
         };
         StateView atCheckpoint = StateView.EMPTY;
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             StateView groups = store.load().groups();
             for (int i = 0; i < log.size(); i++) {
                 groups = CommandExecutor.apply(groups, log.get(i)).next();
@@ -96,14 +96,14 @@ class GroupStoreTest {
                     store.write(groups);
                 }
                 if (i == log.size() / 2) {
-                    store.checkpoint(groups, 7, folder.resolve("checkpoint"));
+                    store.checkpoint(groups, 7, directory.resolve("checkpoint"));
                     atCheckpoint = groups;
                 }
             }
         }
 
-        WorkingCopy.make(Optional.of(folder.resolve("checkpoint")), folder.resolve("live"));
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        WorkingCopy.make(Optional.of(directory.resolve("checkpoint")), directory.resolve("live"));
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             GroupStore.Content content = store.load();
 
             assertThat(content.appliedTerm()).isEqualTo(7);
@@ -119,9 +119,9 @@ class GroupStoreTest {
                 ((Command.Push) TestPushes.put(key)).importedWith(times),
                 ((Command.Push) TestPushes.put(TestPushes.key("b"))).importedWith(times),
                 new Command.Delete(key));
-        fill(folder.resolve("live"), List.of(new Batch(0, 100, commands)), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), List.of(new Batch(0, 100, commands)), directory.resolve("checkpoint"));
 
-        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
             ImportedKeys imports = store.load().groups().history().imports();
             assertThat(imports.byKeyHash().size()).isEqualTo(2);
             assertThat(Objects.requireNonNull(imports.byKeyHash().get(key.hash64()))
@@ -133,7 +133,7 @@ class GroupStoreTest {
     /** During an upgrade, a member of an earlier version may get such a snapshot. */
     @Test
     void aStoreWithoutAHistoryKeepsTheFirstFormat() throws Exception {
-        fill(folder.resolve("live"), new RandomLog(1, 0).batches(20), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomLog(1, 0).batches(20), directory.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
                 .isEqualTo(1);
@@ -141,7 +141,7 @@ class GroupStoreTest {
 
     @Test
     void aStoreWithAHistoryHasTheSecondFormat() throws Exception {
-        fill(folder.resolve("live"), new RandomLog(1, 0).batchesWithHistory(20), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomLog(1, 0).batchesWithHistory(20), directory.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
                 .isEqualTo(2);
@@ -149,7 +149,7 @@ class GroupStoreTest {
 
     @Test
     void aStoreWithRulesHasTheThirdFormat() throws Exception {
-        fill(folder.resolve("live"), new RandomRuleLog(1, StateView.EMPTY).batches(200), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomRuleLog(1, StateView.EMPTY).batches(200), directory.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
                 .isEqualTo(3);
@@ -159,7 +159,7 @@ class GroupStoreTest {
     @Test
     void aSmallStoreKeepsFewWritesInMemory() throws IOException {
         String help = "x".repeat(100_000);
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             StateView groups = store.load().groups();
             for (int i = 0; i < 100; i++) {
                 Command push =
@@ -175,7 +175,7 @@ class GroupStoreTest {
 
     @Test
     void isEmptyAtFirst() throws IOException {
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             assertThat(store.load().groups()).isSameAs(StateView.EMPTY);
         }
     }
@@ -183,7 +183,7 @@ class GroupStoreTest {
     @Test
     void aWipeLeavesOnlyWhatCameLater() throws IOException {
         List<Batch> log = new RandomLog(4, 0).batches(60);
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             StateView groups = store.load().groups();
             for (Batch batch : log) {
                 groups = CommandExecutor.apply(groups, batch).next();
@@ -195,10 +195,10 @@ class GroupStoreTest {
                                     .next(),
                             new Batch(index + 2, 0, List.of(TestPushes.put(TestPushes.key("after")))))
                     .next();
-            store.checkpoint(groups, 1, folder.resolve("checkpoint"));
+            store.checkpoint(groups, 1, directory.resolve("checkpoint"));
 
             assertThat(groups.byKey().size()).isEqualTo(1);
-            try (GroupStore copy = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+            try (GroupStore copy = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
                 assertThat(Views.dump(copy.load().groups())).isEqualTo(Views.dump(groups));
             }
         }
@@ -207,12 +207,12 @@ class GroupStoreTest {
     @Test
     void writesToACopyDoNotChangeTheCheckpoint() throws IOException {
         List<Batch> log = new RandomLog(3, 0).batches(60);
-        StateView half = fill(folder.resolve("live"), log.subList(0, 30), folder.resolve("checkpoint"));
-        WorkingCopy.make(Optional.of(folder.resolve("checkpoint")), folder.resolve("live"));
-        fill(folder.resolve("live"), log.subList(30, 60), folder.resolve("later"));
+        StateView half = fill(directory.resolve("live"), log.subList(0, 30), directory.resolve("checkpoint"));
+        WorkingCopy.make(Optional.of(directory.resolve("checkpoint")), directory.resolve("live"));
+        fill(directory.resolve("live"), log.subList(30, 60), directory.resolve("later"));
 
-        WorkingCopy.make(Optional.of(folder.resolve("checkpoint")), folder.resolve("again"));
-        try (GroupStore store = GroupStore.open(folder.resolve("again"), CLUSTER)) {
+        WorkingCopy.make(Optional.of(directory.resolve("checkpoint")), directory.resolve("again"));
+        try (GroupStore store = GroupStore.open(directory.resolve("again"), CLUSTER)) {
             assertThat(Views.dump(store.load().groups())).isEqualTo(Views.dump(half));
         }
     }
@@ -220,25 +220,25 @@ class GroupStoreTest {
     @Test
     void storesTheIndexOfEntriesWithoutCommands() throws IOException {
         StateView groups;
-        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             groups = CommandExecutor.apply(
                             store.load().groups(),
                             new RandomLog(1, 0).batches(1).get(0))
                     .next()
                     .at(1000);
-            store.checkpoint(groups, 2, folder.resolve("checkpoint"));
+            store.checkpoint(groups, 2, directory.resolve("checkpoint"));
         }
 
-        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
             assertThat(store.load().groups().position()).isEqualTo(groups.position());
         }
     }
 
     @Test
     void refusesAStoreOfAnotherCluster() throws IOException {
-        fill(folder.resolve("live"), new RandomLog(1, 0).batches(5), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomLog(1, 0).batches(5), directory.resolve("checkpoint"));
 
-        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), "c2")) {
+        try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), "c2")) {
             assertThatThrownBy(store::load)
                     .isInstanceOf(CorruptStoreException.class)
                     .hasMessageContaining("belongs to cluster c1, this node to c2");
@@ -247,14 +247,14 @@ class GroupStoreTest {
 
     @Test
     void refusesTheResultOfANewerLogFormatAsIntact() throws Exception {
-        fill(folder.resolve("live"), new RandomLog(1, 0).batches(5), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomLog(1, 0).batches(5), directory.resolve("checkpoint"));
         meta(Optional.of(MetaRecord.parseFrom(meta(Optional.empty())).toBuilder()
                 .setLogFormat(99)
                 .clearChecksum()
                 .build()
                 .toByteArray()));
 
-        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
             assertThatThrownBy(store::load)
                     .isInstanceOf(NewerFormatException.class)
                     .hasMessageContaining("log format 99");
@@ -263,17 +263,17 @@ class GroupStoreTest {
 
     @Test
     void refusesAStoreOfANewerFormatAsIntact() throws Exception {
-        fill(folder.resolve("live"), new RandomLog(1, 0).batches(5), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomLog(1, 0).batches(5), directory.resolve("checkpoint"));
         MetaRecord newer = MetaRecord.parseFrom(meta(Optional.empty())).toBuilder()
                 .setFormatVersion(99)
                 .clearChecksum()
                 .build();
         meta(Optional.of(newer.toByteArray()));
 
-        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+        try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
             assertThatThrownBy(store::load)
                     .isInstanceOf(NewerFormatException.class)
-                    .hasMessage("the store in '" + folder.resolve("checkpoint")
+                    .hasMessage("the store in '" + directory.resolve("checkpoint")
                             + "' has format 99, this program reads up to " + GroupStore.FORMAT_VERSION
                             + "; upgrade it, the data is intact");
         }
@@ -281,9 +281,9 @@ class GroupStoreTest {
 
     @Test
     void detectsDamage() throws IOException {
-        fill(folder.resolve("live"), new RandomLog(5, 0).batches(40), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomLog(5, 0).batches(40), directory.resolve("checkpoint"));
         Path table;
-        try (Stream<Path> files = Files.list(folder.resolve("checkpoint"))) {
+        try (Stream<Path> files = Files.list(directory.resolve("checkpoint"))) {
             table = files.filter(file -> file.toString().endsWith(".sst"))
                     .findFirst()
                     .orElseThrow();
@@ -293,18 +293,18 @@ class GroupStoreTest {
         Files.write(table, bytes);
 
         assertThatThrownBy(() -> {
-                    try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+                    try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
                         store.load();
                     }
                 })
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(folder.resolve("checkpoint").toString());
+                .hasMessageContaining(directory.resolve("checkpoint").toString());
     }
 
     /** Later commands depend on it, and no other record contains it. */
     @Test
     void detectsEachDamagedByteOfItsMetadata() throws Exception {
-        fill(folder.resolve("live"), new RandomLog(5, 0).batches(40), folder.resolve("checkpoint"));
+        fill(directory.resolve("live"), new RandomLog(5, 0).batches(40), directory.resolve("checkpoint"));
         byte[] valid = meta(Optional.empty());
 
         for (int at = 0; at < valid.length; at++) {
@@ -312,7 +312,7 @@ class GroupStoreTest {
             damaged[at] ^= (byte) (1 << at % 7);
             meta(Optional.of(damaged));
 
-            try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+            try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
                 assertThatThrownBy(store::load).as("byte %d", at).isInstanceOf(CorruptStoreException.class);
             }
         }
@@ -322,7 +322,7 @@ class GroupStoreTest {
     private byte[] meta(Optional<byte[]> replacement) throws RocksDBException {
         try (Options options = RocksSettings.options();
                 RocksDB database =
-                        RocksDB.open(options, folder.resolve("checkpoint").toString())) {
+                        RocksDB.open(options, directory.resolve("checkpoint").toString())) {
             if (replacement.isPresent()) {
                 database.put(StoreKeys.meta(), replacement.get());
             }

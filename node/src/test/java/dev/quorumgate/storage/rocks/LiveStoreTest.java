@@ -18,18 +18,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LiveStoreTest {
     @Test
-    void takesSnapshotsAgainAfterAWriteAndTheRebuildHaveFailed(@TempDir Path folder) throws IOException {
+    void takesSnapshotsAgainAfterAWriteAndTheRebuildHaveFailed(@TempDir Path directory) throws IOException {
         StateView view = CommandExecutor.tried(
                         StateView.EMPTY,
                         new Command.RecordFailure(
                                 GroupingKey.of(Map.of("job", "a")), "reason", StoreLimits.UNLIMITED, ""))
                 .next();
-        Path data = Files.createDirectory(folder.resolve("data"));
-        Path snapshot = folder.resolve("snapshot");
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Path snapshot = directory.resolve("snapshot");
         LiveStore store = new LiveStore(data.resolve("live"), "cluster");
         try {
             store.open(Optional.empty());
-            Files.move(data, folder.resolve("gone"));
+            Files.move(data, directory.resolve("gone"));
             Files.createFile(data);
             assertThatThrownBy(() -> store.checkpoint(view, 1, snapshot)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> store.follow(view)).isInstanceOf(IOException.class);

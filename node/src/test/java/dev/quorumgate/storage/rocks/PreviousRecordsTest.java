@@ -40,19 +40,19 @@ class PreviousRecordsTest {
                     + "a8b1e39fe7cb17");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void opensAStoreWithoutPushSources() throws Exception {
-        GroupStore.open(folder, "c1").close(); // loads the library
+        GroupStore.open(directory, "c1").close(); // loads the library
         try (Options options = RocksSettings.options();
-                RocksDB database = RocksDB.open(options, folder.toString())) {
+                RocksDB database = RocksDB.open(options, directory.toString())) {
             for (int i = 0; i < RECORDS.size(); i += 2) {
                 database.put(bytes(RECORDS.get(i)), bytes(RECORDS.get(i + 1)));
             }
         }
 
-        try (GroupStore store = GroupStore.open(folder, "c1")) {
+        try (GroupStore store = GroupStore.open(directory, "c1")) {
             StateView groups = store.load().groups(); // its hash is compared with the one in the records
 
             assertThat(groups.position().sequence()).isEqualTo(3);
@@ -66,15 +66,15 @@ class PreviousRecordsTest {
     /** It has no checksum, but it cannot be older than the rest. */
     @Test
     void detectsAnOutdatedIndexRecord() throws Exception {
-        GroupStore.open(folder, "c1").close(); // loads the library
+        GroupStore.open(directory, "c1").close(); // loads the library
         try (Options options = RocksSettings.options();
-                RocksDB database = RocksDB.open(options, folder.toString())) {
+                RocksDB database = RocksDB.open(options, directory.toString())) {
             for (int i = 0; i < RECORDS.size(); i += 2) {
                 database.put(bytes(RECORDS.get(i)), bytes(RECORDS.get(i + 1).replace("28033080", "28003080")));
             }
         }
 
-        try (GroupStore store = GroupStore.open(folder, "c1")) {
+        try (GroupStore store = GroupStore.open(directory, "c1")) {
             assertThatThrownBy(store::load)
                     .isInstanceOf(CorruptStoreException.class)
                     .hasMessageContaining("there are records of command 1");

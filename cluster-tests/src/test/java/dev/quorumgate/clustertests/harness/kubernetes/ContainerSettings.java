@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 record ContainerSettings(JsonObject pod, int number, JsonObject container) {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
 
-    Path folder() {
+    Path directory() {
         return Path.of("pods", name(pod)).toAbsolutePath();
     }
 
@@ -77,7 +77,7 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         settings.forEach((key, values) -> lines.add(values.stream()
                 .map(value -> "'" + value.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" ", key + "=(", ")"))));
-        Files.write(Files.createDirectories(folder()).resolve("settings"), lines);
+        Files.write(Files.createDirectories(directory()).resolve("settings"), lines);
     }
 
     private List<String> command() {
@@ -117,7 +117,7 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         List<String> mounts = new ArrayList<>();
         for (JsonObject volume : list(at(pod, "spec"), "volumes")) {
             Path source = volume.has("persistentVolumeClaim")
-                    ? Kubelet.folderOf(
+                    ? Kubelet.directoryOf(
                             get("persistentvolumeclaims", text(at(volume, "persistentVolumeClaim"), "claimName")))
                     : fill(volume);
             Shell.require(List.of(
@@ -144,7 +144,7 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
     }
 
     private Path fill(JsonObject volume) throws IOException, InterruptedException {
-        Path target = Files.createDirectories(folder().resolve(number + "-" + text(volume, "name")));
+        Path target = Files.createDirectories(directory().resolve(number + "-" + text(volume, "name")));
         Map<String, String> files = new TreeMap<>(Comparator.reverseOrder()); // a key before its certificate
         if (volume.has("configMap")) {
             files.putAll(data("configmaps", text(at(volume, "configMap"), "name")));

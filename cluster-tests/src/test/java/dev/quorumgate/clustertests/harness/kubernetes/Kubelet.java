@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Stands in for the kubelets of all machines, and for a provisioner of volumes. It runs in the folder and the network of the cluster. */
+/** Stands in for the kubelets of all machines, and for a provisioner of volumes. It runs in the directory and the network of the cluster. */
 public final class Kubelet {
     static final String READY = "the kubelets are running";
 
@@ -33,23 +33,23 @@ public final class Kubelet {
         }
     }
 
-    static Path folderOf(JsonObject claim) {
+    static Path directoryOf(JsonObject claim) {
         return Path.of("volumes", text(at(claim, "metadata"), "uid")).toAbsolutePath();
     }
 
     private static void provideVolumes() throws IOException, InterruptedException {
         for (JsonObject claim : list(ApiServer.get("persistentvolumeclaims"), "items")) {
-            Path folder = folderOf(claim);
-            if (Files.notExists(folder)) {
-                Files.createDirectories(folder.resolve("lost+found"));
+            Path directory = directoryOf(claim);
+            if (Files.notExists(directory)) {
+                Files.createDirectories(directory.resolve("lost+found"));
                 ApiServer.send("POST", "persistentvolumes", """
     {metadata: {name: '%1$s'}, spec: {storageClassName: folders, capacity: %2$s, accessModes: %3$s, hostPath: {path: '%4$s'},
      claimRef: {namespace: '%5$s', name: '%6$s', uid: '%1$s'}}}
     """.formatted(
-                                folder.getFileName(),
+                                directory.getFileName(),
                                 at(claim, "spec", "resources", "requests"),
                                 at(claim, "spec").get("accessModes"),
-                                folder,
+                                directory,
                                 text(at(claim, "metadata"), "namespace"),
                                 name(claim)));
             }

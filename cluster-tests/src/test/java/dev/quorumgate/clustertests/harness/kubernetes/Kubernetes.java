@@ -20,16 +20,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A Kubernetes with the machines m1, m2 and so on. The logs of its programs and pods are in the data folder of the test. */
+/** A Kubernetes with the machines m1, m2 and so on. The logs of its programs and pods are in the data directory of the test. */
 public final class Kubernetes {
     private final TestRun run;
-    private final Path folder;
+    private final Path directory;
     private final int machines;
     private final List<String> inside;
 
-    private Kubernetes(TestRun run, Path folder, int machines, List<String> inside) {
+    private Kubernetes(TestRun run, Path directory, int machines, List<String> inside) {
         this.run = run;
-        this.folder = folder;
+        this.directory = directory;
         this.machines = machines;
         this.inside = inside;
     }
@@ -41,8 +41,8 @@ public final class Kubernetes {
                         && Shell.has("haproxy")
                         && Shell.run(List.of("unshare", "--net", "true")).succeeded(),
                 "skipped: Kubernetes needs root, nftables and HAProxy");
-        Path folder = run.folder("kubernetes");
-        Files.createDirectory(folder.resolve("registry"));
+        Path directory = run.directory("kubernetes");
+        Files.createDirectory(directory.resolve("registry"));
         Path programs = ClientTools.library("kubernetes");
         List<String> environment = List.of(
                 "env",
@@ -50,9 +50,9 @@ public final class Kubernetes {
                 "--chdir=" + Build.root(),
                 "PATH=" + Build.root().resolve("cluster-tests/src/test/kubernetes") + ":" + programs + ":"
                         + ClientTools.library("helm") + ":/usr/sbin:/usr/bin",
-                "HOME=" + folder,
-                "LAB=" + folder,
-                "KUBECONFIG=" + folder.resolve("kubeconfig"),
+                "HOME=" + directory,
+                "LAB=" + directory,
+                "KUBECONFIG=" + directory.resolve("kubeconfig"),
                 "KUBERNETES=" + programs,
                 "ETCD=" + ClientTools.peer("etcd"),
                 "JAVA_HOME=" + System.getProperty("java.home"));
@@ -74,7 +74,7 @@ public final class Kubernetes {
                 .pid();
         List<String> inside = new ArrayList<>(List.of("nsenter", "--target=" + first, "--net", "--mount", "--pid"));
         inside.addAll(environment);
-        return new Kubernetes(run, folder, machines, inside);
+        return new Kubernetes(run, directory, machines, inside);
     }
 
     int machines() {
@@ -120,6 +120,6 @@ public final class Kubernetes {
 
     /** Returns all that the pods of this name and their hooks have printed. */
     public String log(String pod) throws IOException {
-        return Files.readString(folder.resolve("pods").resolve(pod).resolve("log"));
+        return Files.readString(directory.resolve("pods").resolve(pod).resolve("log"));
     }
 }

@@ -161,12 +161,12 @@ final class Pod implements Runnable {
 
     private Process runtime(String verb, List<String> arguments) throws IOException {
         List<String> command =
-                new ArrayList<>(List.of("container", verb, settings.folder().toString()));
+                new ArrayList<>(List.of("container", verb, settings.directory().toString()));
         command.addAll(arguments);
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        settings.folder().resolve("log").toFile()))
+                        settings.directory().resolve("log").toFile()))
                 .start();
     }
 

@@ -30,7 +30,7 @@ public final class LoopDisk {
     /** Mounts a disk until the test ends, or skips the test. The node must not be running yet. */
     public static LoopDisk under(TestRun run, ClusterNode node) throws IOException, InterruptedException {
         assumeTrue(Shell.has("mkfs.ext4"), "skipped: the program 'mkfs.ext4' is missing");
-        LoopDisk disk = new LoopDisk(run.folder("disks").resolve(node.name()), node);
+        LoopDisk disk = new LoopDisk(run.directory("disks").resolve(node.name()), node);
         Shell.require(List.of("mkfs.ext4", "-q", "-b4096", "-Elazy_itable_init=0", disk.image.toString(), "160M"));
         Shell.Result mounted = Shell.run(disk.mountCommand());
         assumeTrue(

@@ -30,7 +30,7 @@ public final class NamedNetwork implements Network {
 
     public NamedNetwork(TestRun run, NamespaceNetwork network) {
         this.network = network;
-        this.file = run.folder("names").resolve("hosts");
+        this.file = run.directory("names").resolve("hosts");
     }
 
     public static String host(String node) {

@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.harness.machine;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Network;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Shell;
@@ -113,8 +113,8 @@ public final class NamespaceNetwork implements Network {
 
     /** Sets the file that {@code ip netns exec} puts in the place of {@code /etc/hosts}. */
     public void setHostsFile(String node, String content) throws IOException {
-        Path folder = Files.createDirectories(SETTINGS.resolve(namespace(node)));
-        Files.writeString(folder.resolve("hosts"), content);
+        Path directory = Files.createDirectories(SETTINGS.resolve(namespace(node)));
+        Files.writeString(directory.resolve("hosts"), content);
     }
 
     /** Gives a node another address; packets to the old one vanish. */
@@ -228,7 +228,7 @@ public final class NamespaceNetwork implements Network {
     private void delete() throws IOException, InterruptedException {
         for (String node : addresses.keySet()) {
             ip("netns", "del", namespace(node)); // its end of the cable goes with it
-            Folders.delete(SETTINGS.resolve(namespace(node)));
+            Directories.delete(SETTINGS.resolve(namespace(node)));
         }
         ip("link", "del", bridge);
     }
@@ -274,7 +274,7 @@ public final class NamespaceNetwork implements Network {
             Matcher own = OWN_NAME.matcher(name);
             if (own.matches() && !isAlive(own.group(1))) {
                 Shell.run(List.of("ip", "netns", "del", name));
-                Folders.delete(SETTINGS.resolve(name));
+                Directories.delete(SETTINGS.resolve(name));
             }
         }
         Path links = Path.of("/sys/class/net");

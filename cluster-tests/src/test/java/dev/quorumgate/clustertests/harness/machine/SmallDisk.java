@@ -20,16 +20,16 @@ public final class SmallDisk {
     private static final byte[] BLOCK = new byte[64 << 10];
     private static final long RETRY_NANOS = 1_000_000;
 
-    private final Path folder;
+    private final Path directory;
     private volatile boolean isKeptFull;
     private CompletableFuture<Void> writer = CompletableFuture.completedFuture(null);
 
-    private SmallDisk(Path folder) {
-        this.folder = folder;
+    private SmallDisk(Path directory) {
+        this.directory = directory;
     }
 
     /**
-     * Puts one under a node's data folder, until the test ends; skips the test where that needs root. The node must not run
+     * Puts one under a node's data directory, until the test ends; skips the test where that needs root. The node must not run
      * yet.
      */
     public static SmallDisk under(TestRun run, ClusterNode node, int megabytes)
@@ -37,12 +37,12 @@ public final class SmallDisk {
         return at(run, node, node.storage(), megabytes);
     }
 
-    /** Puts one under a folder of a node. */
+    /** Puts one under a directory of a node. */
     public static SmallDisk at(TestRun run, ClusterNode node, Path place, int megabytes)
             throws IOException, InterruptedException {
-        String folder = place.toString();
+        String directory = place.toString();
         Shell.Result mounted =
-                Shell.run(List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorumgate-test", folder));
+                Shell.run(List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorumgate-test", directory));
         assumeTrue(
                 mounted.succeeded(),
                 "skipped: no file system can be mounted here, that needs root: "
@@ -51,18 +51,18 @@ public final class SmallDisk {
         run.atEnd(() -> {
             disk.stopWriting();
             node.process().end();
-            Shell.require(List.of("umount", folder));
+            Shell.require(List.of("umount", directory));
         });
         return disk;
     }
 
-    /** Puts a single one under the data folders of several nodes, as on one machine. */
+    /** Puts a single one under the data directories of several nodes, as on one machine. */
     public static SmallDisk sharedBy(TestRun run, List<ClusterNode> nodes, int megabytes)
             throws IOException, InterruptedException {
-        SmallDisk disk = at(run, nodes.get(0), run.folder("disk"), megabytes);
+        SmallDisk disk = at(run, nodes.get(0), run.directory("disk"), megabytes);
         for (ClusterNode node : nodes) {
             String part =
-                    Files.createDirectory(disk.folder.resolve(node.name())).toString();
+                    Files.createDirectory(disk.directory.resolve(node.name())).toString();
             Shell.require(List.of("mount", "--bind", part, node.storage().toString()));
             run.atEnd(() -> {
                 node.process().end();
@@ -80,7 +80,7 @@ public final class SmallDisk {
                 () -> {
                     while (isKeptFull) {
                         try {
-                            Files.write(folder.resolve(FILLER), BLOCK, StandardOpenOption.APPEND);
+                            Files.write(directory.resolve(FILLER), BLOCK, StandardOpenOption.APPEND);
                         } catch (IOException full) {
                             LockSupport.parkNanos(RETRY_NANOS);
                         }
@@ -101,7 +101,7 @@ public final class SmallDisk {
 
     /** Fills the disk until about this many bytes are free; other files may change that. */
     public void fillBut(long freeBytes) throws IOException {
-        try (OutputStream out = Files.newOutputStream(folder.resolve(FILLER))) {
+        try (OutputStream out = Files.newOutputStream(directory.resolve(FILLER))) {
             while (freeBytes == 0 || freeBytes() > freeBytes + BLOCK.length) {
                 out.write(BLOCK);
             }
@@ -115,10 +115,10 @@ public final class SmallDisk {
     /** Frees the space again. */
     public void free() throws IOException {
         stopWriting();
-        Files.delete(folder.resolve(FILLER));
+        Files.delete(directory.resolve(FILLER));
     }
 
     public long freeBytes() throws IOException {
-        return Files.getFileStore(folder).getUsableSpace();
+        return Files.getFileStore(directory).getUsableSpace();
     }
 }

@@ -21,10 +21,10 @@ public final class Borgmatic {
               healthchecks: {ping_url: '%s'}
             """;
 
-    private final Path folder;
+    private final Path directory;
 
-    private Borgmatic(Path folder) {
-        this.folder = folder;
+    private Borgmatic(Path directory) {
+        this.directory = directory;
     }
 
     /** Skips the test if a program is missing. */
@@ -35,8 +35,8 @@ public final class Borgmatic {
 
     /** Creates its configuration and an empty repository. */
     public static Borgmatic create(TestRun run, String pingUrl) throws IOException, InterruptedException {
-        Borgmatic borgmatic = new Borgmatic(run.folder("borgmatic"));
-        Path source = Files.writeString(borgmatic.folder.resolve("letter.txt"), "Dear reader\n");
+        Borgmatic borgmatic = new Borgmatic(run.directory("borgmatic"));
+        Path source = Files.writeString(borgmatic.directory.resolve("letter.txt"), "Dear reader\n");
         Files.writeString(borgmatic.configuration(), CONFIGURATION.formatted(source, borgmatic.repository(), pingUrl));
         Shell.Result made = borgmatic.run(
                 "borg", "init", "--encryption=none", borgmatic.repository().toString());
@@ -47,7 +47,7 @@ public final class Borgmatic {
     }
 
     public Path repository() {
-        return folder.resolve("repository");
+        return directory.resolve("repository");
     }
 
     /** Takes one backup, whatever comes of it. */
@@ -56,11 +56,11 @@ public final class Borgmatic {
     }
 
     private Path configuration() {
-        return folder.resolve("config.yaml");
+        return directory.resolve("config.yaml");
     }
 
-    /** Both programs keep caches and keys in the home folder. */
+    /** Both programs keep caches and keys in the home directory. */
     private Shell.Result run(String... command) throws IOException, InterruptedException {
-        return Shell.run(List.of(command), Map.of("HOME", folder.toString(), "BORG_BASE_DIR", folder.toString()), "");
+        return Shell.run(List.of(command), Map.of("HOME", directory.toString(), "BORG_BASE_DIR", directory.toString()), "");
     }
 }

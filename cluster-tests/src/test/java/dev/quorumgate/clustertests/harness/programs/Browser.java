@@ -63,7 +63,7 @@ public final class Browser {
                 "--disable-sync",
                 "--hide-scrollbars",
                 "--window-size=1280,900",
-                "--user-data-dir=" + run.folder("browser"));
+                "--user-data-dir=" + run.directory("browser"));
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(new File(DRIVER))
                 .usingAnyFreePort()

@@ -67,14 +67,14 @@ public final class ClientTools {
 
     private static Shell.Result goRun(Path program, Map<String, String> environment, List<String> arguments)
             throws IOException, InterruptedException {
-        Path folder = Path.of(fetch("go"));
+        Path directory = Path.of(fetch("go"));
         List<String> command =
-                new ArrayList<>(List.of(folder.resolve("go/bin/go").toString(), "run", program.toString()));
+                new ArrayList<>(List.of(directory.resolve("go/bin/go").toString(), "run", program.toString()));
         command.addAll(arguments);
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(Map.of(
-                "GOROOT", folder.resolve("go").toString(),
-                "GOPATH", folder.resolve("gopath").toString(),
+                "GOROOT", directory.resolve("go").toString(),
+                "GOPATH", directory.resolve("gopath").toString(),
                 "GOCACHE", Build.target().resolve("go").toString(),
                 "GO111MODULE", "off",
                 "CGO_ENABLED", "0"));
@@ -116,9 +116,9 @@ public final class ClientTools {
     /** Runs a Java program with the libraries that Maven has put into {@code target/clients/}. */
     public static Shell.Result java(String libraries, String program, ClientAccess access, String... arguments)
             throws IOException, InterruptedException {
-        Path folder = Build.target().resolve("clients").resolve(libraries);
-        String classPath = folder + ":" + folder + "/*";
-        compile(program, classPath, folder);
+        Path directory = Build.target().resolve("clients").resolve(libraries);
+        String classPath = directory + ":" + directory + "/*";
+        compile(program, classPath, directory);
         List<String> command = Stream.concat(
                         Stream.of(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath, program, access.url()),
                         Arrays.stream(arguments))
@@ -140,9 +140,9 @@ public final class ClientTools {
         String script = language + "/" + program.toLowerCase(Locale.ROOT);
         String sdk = fetch("otel-" + language);
         if (language.equals("java")) {
-            Path folder = Files.createDirectories(Build.target().resolve("clients/otel"));
-            String classPath = folder + ":" + sdk + "/*";
-            compile(program, classPath, folder);
+            Path directory = Files.createDirectories(Build.target().resolve("clients/otel"));
+            String classPath = directory + ":" + sdk + "/*";
+            compile(program, classPath, directory);
             return List.of(tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, program);
         }
         return language.equals("node")
@@ -157,9 +157,9 @@ public final class ClientTools {
     /** Returns the command for {@code Micrometer.java} with this argument. */
     public static List<String> micrometer(String kind) throws IOException, InterruptedException {
         String jars = fetch("micrometer");
-        Path folder = Files.createDirectories(Build.target().resolve("clients/micrometer"));
-        String classPath = folder + ":" + jars + "/*";
-        compile("Micrometer", classPath, folder);
+        Path directory = Files.createDirectories(Build.target().resolve("clients/micrometer"));
+        String classPath = directory + ":" + jars + "/*";
+        compile("Micrometer", classPath, directory);
         List<String> command = new ArrayList<>(List.of(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath));
         if (kind.equals("agent")) {
             command.addAll(List.of(
@@ -173,9 +173,9 @@ public final class ClientTools {
     /** Returns the command for a Java program, such as {@code Flink}, with a fetched library, such as {@code flink}. */
     public static List<String> framework(String library, String program, String... arguments)
             throws IOException, InterruptedException {
-        Path folder = Files.createDirectories(Build.target().resolve("clients").resolve(library));
-        String classPath = folder + ":" + fetch(library) + "/*";
-        compile(program, classPath, folder);
+        Path directory = Files.createDirectories(Build.target().resolve("clients").resolve(library));
+        String classPath = directory + ":" + fetch(library) + "/*";
+        compile(program, classPath, directory);
         return Stream.concat(
                         Stream.of(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath, program),
                         Arrays.stream(arguments))
@@ -192,7 +192,7 @@ public final class ClientTools {
     }
 
     /** Once for each run of the tests, because compiling takes longer than pushing. */
-    private static synchronized void compile(String program, String classPath, Path folder)
+    private static synchronized void compile(String program, String classPath, Path directory)
             throws IOException, InterruptedException {
         if (!compiled.contains(program)) {
             String source = CLIENTS.resolve("java").resolve(program + ".java").toString();
@@ -204,7 +204,7 @@ public final class ClientTools {
                     "-cp",
                     classPath,
                     "-d",
-                    folder.toString(),
+                    directory.toString(),
                     source));
             compiled.add(program);
         }

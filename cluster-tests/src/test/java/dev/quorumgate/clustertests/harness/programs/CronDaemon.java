@@ -33,7 +33,7 @@ public final class CronDaemon {
 
     /** Starts the daemon until the test ends. The lines have the format of {@code /etc/cron.d}, which includes the user. */
     public static NodeProcess start(TestRun run, String lines) throws IOException {
-        Path crontab = Files.writeString(run.folder("cron").resolve("crontab"), "MAILTO=\"\"\n" + lines);
+        Path crontab = Files.writeString(run.directory("cron").resolve("crontab"), "MAILTO=\"\"\n" + lines);
         NodeProcess daemon = run.process(
                 "cron",
                 List.of("unshare", "--mount", "--propagation=private", "sh", "-ec", SCRIPT, crontab.toString()));

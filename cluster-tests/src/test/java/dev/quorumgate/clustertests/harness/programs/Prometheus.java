@@ -88,7 +88,7 @@ public final class Prometheus {
 
     private static Path configuration(TestRun run, String name, String target, String half, List<String> settings)
             throws IOException {
-        return Files.writeString(run.folder(name).resolve("prometheus.yml"), """
+        return Files.writeString(run.directory(name).resolve("prometheus.yml"), """
                 global:
                   scrape_interval: 2s
                   scrape_timeout: 2s
@@ -128,7 +128,7 @@ public final class Prometheus {
         command.addAll(List.of(
                 program.toString(),
                 "--config.file=" + configuration,
-                "--storage.tsdb.path=" + run.folder(name).resolve("data"),
+                "--storage.tsdb.path=" + run.directory(name).resolve("data"),
                 "--web.listen-address=" + address));
         command.addAll(flags);
         run.process(name, command).start();

@@ -54,11 +54,11 @@ public final class Balancers {
     public static Gateway startNginx(TestRun run, String name, List<String> nodes, UnaryOperator<String> edit)
             throws Exception {
         assumeTrue(Files.isExecutable(NGINX), "skipped: the program 'nginx' is missing");
-        Path folder = run.folder(name);
+        Path directory = run.directory(name);
         String address = "127.0.0.1:" + FreePorts.take();
-        // The default folders are writable only for root.
+        // The default directories are writable only for root.
         String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-                .map(kind -> kind + "_temp_path " + folder.resolve(kind) + ";")
+                .map(kind -> kind + "_temp_path " + directory.resolve(kind) + ";")
                 .collect(Collectors.joining());
         String text = edit.apply(Files.readString(Build.root().resolve("docker/nginx.conf")))
                 .replace("worker_processes auto", "worker_processes 1")
@@ -69,8 +69,8 @@ public final class Balancers {
         for (int i = 0; i < nodes.size(); i++) {
             text = text.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i));
         }
-        Path file = Files.writeString(folder.resolve("nginx.conf"), text);
-        String options = "daemon off; pid " + folder.resolve("pid") + ";";
+        Path file = Files.writeString(directory.resolve("nginx.conf"), text);
+        String options = "daemon off; pid " + directory.resolve("pid") + ";";
         List<String> command = new ArrayList<>(List.of("prlimit", "--nofile=1024:", NGINX.toString()));
         command.addAll(List.of("-c", file.toString(), "-g", options, "-e", "stderr"));
         run.process(name, command).start();

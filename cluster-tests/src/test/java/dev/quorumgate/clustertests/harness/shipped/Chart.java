@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Runs Helm on the chart, for a release named {@code quorumgate}, without Kubernetes. */
 public final class Chart {
-    public static final Path FOLDER = Build.root().resolve("docker/helm/quorumgate");
+    public static final Path DIRECTORY = Build.root().resolve("docker/helm/quorumgate");
 
     private Chart() {}
 
@@ -40,7 +40,7 @@ public final class Chart {
         List<String> command = new ArrayList<>();
         command.add(ClientTools.library("helm").resolve("helm").toString());
         command.addAll(verb);
-        command.add(FOLDER.toString());
+        command.add(DIRECTORY.toString());
         command.addAll(options);
         Shell.Result result = Shell.run(command, Map.of(), input);
         // Helm logs that it follows the link to haproxy.cfg.

@@ -17,7 +17,7 @@ public final class ComposeFile {
         this.document = document;
     }
 
-    /** A service: its image, its arguments, and its files and folders as {@code FROM:TO}. */
+    /** A service: its image, its arguments, and its files and directories as {@code FROM:TO}. */
     public record Service(
             String name, String image, List<String> command, Map<String, String> environment, List<String> volumes) {}
 

@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.harness.shipped;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
@@ -39,7 +39,7 @@ public final class ComposedCluster {
     public static final String NODE = "NODE";
 
     private static final String NODE_ID = "--cluster.node-id=";
-    /** Below that folder, as docker/prometheus.yml has it. */
+    /** Below that directory, as docker/prometheus.yml has it. */
     private static final String ALERTS = "monitoring/alerts.yml";
 
     private static final String ETC_PROMETHEUS = "/etc/prometheus/";
@@ -70,7 +70,7 @@ public final class ComposedCluster {
                         .map(service -> node(
                                 service,
                                 nameOf(service),
-                                run.folder(nameOf(service)),
+                                run.directory(nameOf(service)),
                                 program,
                                 service.environment(),
                                 List.of()))
@@ -157,7 +157,7 @@ public final class ComposedCluster {
                 "--cluster.advertise-address=" + service.name() + ":9191",
                 "--cluster.listen-address=:9191",
                 "--admin.listen-address=:9192");
-        return exchanged(old, node(service, label, run.folder(label), Program.QUORUMGATE, environment, flags));
+        return exchanged(old, node(service, label, run.directory(label), Program.QUORUMGATE, environment, flags));
     }
 
     /** A node as {@code member replace} calls it: {@code n1=quorumgate-1:9191:9192}. */
@@ -225,7 +225,7 @@ public final class ComposedCluster {
 
     /** Starts nginx with {@code docker/nginx.conf}; gives it as clients see it. */
     public Gateway startNginx() throws IOException, InterruptedException {
-        Path folder = run.folder("nginx");
+        Path directory = run.directory("nginx");
         return startBalancer(
                 NGINX,
                 Map.of(),
@@ -234,7 +234,7 @@ public final class ComposedCluster {
                         "-c",
                         FILES + "/nginx.conf",
                         "-g",
-                        "daemon off; pid " + folder.resolve("pid") + ";",
+                        "daemon off; pid " + directory.resolve("pid") + ";",
                         "-e",
                         "stderr"));
     }
@@ -267,13 +267,13 @@ public final class ComposedCluster {
 
     /** The same, with another time for "every few seconds", and with alerts that are perhaps faster, too. */
     public Prometheus startPrometheus(String interval, AlertRules alerts) throws IOException, InterruptedException {
-        Path etc = run.folder("prometheus");
+        Path etc = run.directory("prometheus");
         ComposeFile.Service service = Objects.requireNonNull(services.get("prometheus"));
         for (String volume : service.volumes()) {
             String[] parts = volume.split(":", 3);
             if (parts[0].startsWith("./") && parts[1].startsWith(ETC_PROMETHEUS)) {
                 Path to = etc.resolve(parts[1].substring(ETC_PROMETHEUS.length()));
-                Folders.create(to.resolveSibling(""));
+                Directories.create(to.resolveSibling(""));
                 Files.copy(FILES.resolve(parts[0]), to);
             }
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.NodeProcess;
@@ -94,7 +94,7 @@ public final class Machines {
         return started(host + "-terminal", typed(host, "exec " + line));
     }
 
-    /** Copies a file to the home folder of alice. */
+    /** Copies a file to the home directory of alice. */
     public void upload(Path file, String host) throws IOException, InterruptedException {
         boot(host);
         List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" < \"$0\"", file.toString()));
@@ -108,7 +108,7 @@ public final class Machines {
                 Stream.of(hosts).filter(host -> !running.containsKey(host)).toList();
         for (String host : off) {
             NodeProcess machine =
-                    started(host + "-console", List.of(SCRIPT, "boot", folder(host), network.namespace(host)));
+                    started(host + "-console", List.of(SCRIPT, "boot", directory(host), network.namespace(host)));
             running.put(host, machine);
             run.atEnd(machine::stop); // unlike a kill, this removes its control group
         }
@@ -133,7 +133,7 @@ public final class Machines {
     public void lose(String host) throws InterruptedException {
         Objects.requireNonNull(running.remove(host)).stop();
         journals.remove(host);
-        Folders.delete(Path.of(folder(host)));
+        Directories.delete(Path.of(directory(host)));
     }
 
     /** The logs of the nodes. */
@@ -199,8 +199,8 @@ public final class Machines {
         return process;
     }
 
-    private String folder(String host) {
-        return run.folder("machines").resolve(host).toString();
+    private String directory(String host) {
+        return run.directory("machines").resolve(host).toString();
     }
 
     private List<String> typed(String host, String line) {
@@ -208,7 +208,7 @@ public final class Machines {
     }
 
     private List<String> as(String user, String host, String line) {
-        return List.of(SCRIPT, "run", folder(host), user, line);
+        return List.of(SCRIPT, "run", directory(host), user, line);
     }
 
     /** As on Debian, a machine's own name is a loopback address. Each host also has a second name, such as new1. */

@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.cluster.recovery.BackupFile;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

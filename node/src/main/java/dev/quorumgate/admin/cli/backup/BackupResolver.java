@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Finds the backup that a folder on the command line stands for. */
+/** Finds the backup that a directory on the command line stands for. */
 public final class BackupResolver {
     static final String DESCRIPTION = "A backup file, or a directory to use its newest backup.";
 
@@ -31,10 +31,10 @@ public final class BackupResolver {
     /** A backup with its header. */
     public record Found(Path file, BackupManifest manifest) {}
 
-    /** Returns the backups in a folder, the newest one first. */
-    public static List<Found> in(Path folder, Consumer<String> warnings) throws IOException {
+    /** Returns the backups in a directory, the newest one first. */
+    public static List<Found> in(Path directory, Consumer<String> warnings) throws IOException {
         List<Found> found = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.qgb")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.qgb")) {
             for (Path file : files) {
                 try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
                     found.add(new Found(file, reader.manifest()));
@@ -50,7 +50,7 @@ public final class BackupResolver {
         return found;
     }
 
-    /** Returns a file itself, or the newest backup in a folder. */
+    /** Returns a file itself, or the newest backup in a directory. */
     static Path newest(Path path, Consumer<String> warnings) throws IOException {
         if (!Files.isDirectory(path)) {
             BackupReport.requireFile(path);

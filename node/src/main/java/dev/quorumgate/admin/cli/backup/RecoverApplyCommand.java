@@ -17,7 +17,7 @@ import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
 import dev.quorumgate.cluster.recovery.BackupRestorer;
 import dev.quorumgate.cluster.recovery.RecoverySources;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.storage.folder.ServeCommandLine;
+import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -47,7 +47,7 @@ public final class RecoverApplyCommand extends CliCommand {
             paramLabel = "DIR",
             arity = "1..*",
             description = "Data directories of stopped nodes from the same cluster.")
-    private List<Path> folders = List.of();
+    private List<Path> directories = List.of();
 
     @Option(
             names = "--node",
@@ -77,7 +77,7 @@ public final class RecoverApplyCommand extends CliCommand {
 
     @Override
     protected ExitCode run() throws IOException {
-        try (RecoverySources survivors = RecoverySources.take(folders)) {
+        try (RecoverySources survivors = RecoverySources.take(directories)) {
             RecoveryPlan plan = survivors.plan();
             return run(plan, survivors.lastStart(plan.best()));
         } catch (RefusedForSafetyException e) {

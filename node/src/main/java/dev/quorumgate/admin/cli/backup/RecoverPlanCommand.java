@@ -31,14 +31,14 @@ public final class RecoverPlanCommand extends CliCommand {
             paramLabel = "DIR",
             arity = "1..*",
             description = "Data directories of stopped nodes from the same cluster.")
-    private List<Path> folders = List.of();
+    private List<Path> directories = List.of();
 
     @Mixin
     private VoterCheck voterCheck = new VoterCheck();
 
     @Override
     protected ExitCode run() throws IOException {
-        try (RecoverySources survivors = RecoverySources.take(folders)) {
+        try (RecoverySources survivors = RecoverySources.take(directories)) {
             RecoveryPlan plan = survivors.plan();
             RunningVoters presence = voterCheck.of(plan);
             show(RecoveryReport.of(plan, presence));

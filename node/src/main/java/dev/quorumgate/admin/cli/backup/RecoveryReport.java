@@ -4,7 +4,7 @@ import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.recovery.ApplyFaults;
-import dev.quorumgate.cluster.recovery.FolderSummary;
+import dev.quorumgate.cluster.recovery.DirectorySummary;
 import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
 import dev.quorumgate.cluster.recovery.SkippedCommand;
@@ -18,10 +18,10 @@ final class RecoveryReport {
     private RecoveryReport() {}
 
     static Report of(RecoveryPlan plan, RunningVoters presence) {
-        FolderSummary best = plan.best();
+        DirectorySummary best = plan.best();
         Report report = new Report()
                 .fact("cluster_id", Cell.of(best.identity().clusterId()))
-                .fact("best", Cell.of(best.folder().toString()))
+                .fact("best", Cell.of(best.directory().toString()))
                 .fact("node", Cell.of(best.identity().node()))
                 .fact("index", Cell.of(plan.last().index()))
                 .fact("term", Cell.of(plan.last().term()))
@@ -34,7 +34,7 @@ final class RecoveryReport {
                 .fact("voters_missing", names(plan.missing()))
                 .fact("voters_answering", names(presence.answering()))
                 .fact("lost", Cell.of(plan.loss()));
-        Report.Section folders = report.section("folders")
+        Report.Section directories = report.section("folders")
                 .column("folder")
                 .column("node")
                 .number("last_term")
@@ -44,9 +44,9 @@ final class RecoveryReport {
                 .number("series")
                 .column("hash")
                 .column("damage");
-        for (FolderSummary survey : plan.surveys()) {
-            folders.row(
-                    Cell.of(survey.folder().toString()),
+        for (DirectorySummary survey : plan.surveys()) {
+            directories.row(
+                    Cell.of(survey.directory().toString()),
                     Cell.of(survey.identity().node()),
                     Cell.of(survey.last().term()),
                     Cell.of(survey.last().index()),

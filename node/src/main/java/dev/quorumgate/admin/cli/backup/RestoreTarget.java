@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.backup;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.config.LocalService.MemberSettings;
 import dev.quorumgate.config.MemberListParser;
-import dev.quorumgate.storage.folder.ServeCommandLine;
+import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -20,7 +20,7 @@ final class TlsFlags {
                     "Directory with ca.crt, tls.crt and tls.key, as created by 'quorumgate tls operator'. Enables TLS."
                             + " Default: QUORUMGATE_TLS_DIR.",
             order = 92)
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     @Option(
             names = "--tls-ca-file",
@@ -78,20 +78,20 @@ final class TlsFlags {
         }
     }
 
-    /** Flags take precedence over variables. Among each of these, a file takes precedence over the folder. */
-    private @Nullable Path file(@Nullable Path flag, String variable, Function<PemFiles, Path> inFolder) {
+    /** Flags take precedence over variables. Among each of these, a file takes precedence over the directory. */
+    private @Nullable Path file(@Nullable Path flag, String variable, Function<PemFiles, Path> inDirectory) {
         if (flag != null) {
             return flag;
         }
-        if (folder != null) {
-            return inFolder.apply(PemFiles.in(folder));
+        if (directory != null) {
+            return inDirectory.apply(PemFiles.in(directory));
         }
         String file = System.getenv(variable);
         if (file != null) {
             return Path.of(file);
         }
-        String defaultFolder = System.getenv().getOrDefault("QUORUMGATE_TLS_DIR", "");
-        return defaultFolder.isEmpty() ? null : inFolder.apply(PemFiles.in(Path.of(defaultFolder)));
+        String defaultDirectory = System.getenv().getOrDefault("QUORUMGATE_TLS_DIR", "");
+        return defaultDirectory.isEmpty() ? null : inDirectory.apply(PemFiles.in(Path.of(defaultDirectory)));
     }
 
     private static Optional<MutualTls.Pair> pair(@Nullable Path certificate, @Nullable Path key) {

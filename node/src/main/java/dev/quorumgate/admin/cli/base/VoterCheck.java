@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Asks all voters that are named in data folders, at the same time, whether they are running. */
+/** Asks all voters that are named in data directories, at the same time, whether they are running. */
 public final class VoterCheck {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
 
@@ -101,13 +101,13 @@ public final class VoterCheck {
                     RunningVoters.Kind.LISTENS,
                     String.valueOf(ServerErrors.of(e).getMessage()));
         } catch (CliException e) {
-            // further lines explain how to name endpoints, but here these come from the folder
+            // further lines explain how to name endpoints, but here these come from the directory
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
             return Reply.without(voter, RunningVoters.Kind.LISTENS, why);
         }
     }
 
-    /** A node with an empty folder at the address of a voter has a different id. */
+    /** A node with an empty directory at the address of a voter has a different id. */
     private static boolean isMember(Member voter, StatusReply status) {
         return status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)

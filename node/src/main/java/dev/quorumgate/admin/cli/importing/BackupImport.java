@@ -38,7 +38,7 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
             Set<BackupEffect> effects,
             Optional<String> refusal) {}
 
-    /** Checks a file, or finds the newest backup of this cluster in a folder that has a selected group. */
+    /** Checks a file, or finds the newest backup of this cluster in a directory that has a selected group. */
     static BackupImport open(Path path, String clusterId, Predicate<GroupingKey> selected, Consumer<String> warnings)
             throws IOException {
         if (!Files.isDirectory(path)) {

@@ -17,7 +17,7 @@ final class MemberAddressConverter implements ITypeConverter<MemberAddress> {
         if (members.isEmpty() || members.get().all().size() != 1) {
             throw new TypeConversionException("expected " + LABEL + ", got '" + text + "'");
         }
-        // The id depends on the data folder of the node, which only the leader knows.
+        // The id depends on the data directory of the node, which only the leader knows.
         return members.get().all().get(0).toMessage().toBuilder().clearPeerId().build();
     }
 }

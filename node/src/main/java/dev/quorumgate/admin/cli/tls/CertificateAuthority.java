@@ -18,60 +18,60 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A certificate authority in a folder: {@code ca.crt} and {@code ca.key}. */
+/** A certificate authority in a directory: {@code ca.crt} and {@code ca.key}. */
 final class CertificateAuthority {
     static final String KEY = "ca.key";
     static final int DAYS = 3650;
 
-    private final Path folder;
+    private final Path directory;
     private final List<X509Certificate> trusted;
     private final X509Certificate certificate;
     private final PrivateKey key;
 
-    private CertificateAuthority(Path folder, List<X509Certificate> trusted, X509Certificate certificate, PrivateKey key) {
-        this.folder = folder;
+    private CertificateAuthority(Path directory, List<X509Certificate> trusted, X509Certificate certificate, PrivateKey key) {
+        this.directory = directory;
         this.trusted = trusted;
         this.certificate = certificate;
         this.key = key;
     }
 
-    /** Whether the folder has any part of an authority. */
-    static boolean existsIn(Path folder) {
+    /** Whether the directory has any part of an authority. */
+    static boolean existsIn(Path directory) {
         return Stream.of(PemFiles.CA_CERTS, KEY)
-                .anyMatch(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
+                .anyMatch(name -> Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
-    static void requireIn(Path folder) {
-        if (Files.isDirectory(folder) && !Files.isExecutable(folder)) {
-            throw new CliException(ExitCode.FAILED, "no permission to read the directory '" + folder + "'");
+    static void requireIn(Path directory) {
+        if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
+            throw new CliException(ExitCode.FAILED, "no permission to read the directory '" + directory + "'");
         }
-        if (!existsIn(folder)) {
+        if (!existsIn(directory)) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
-                    "there is no CA in '" + folder
+                    "there is no CA in '" + directory
                             + "'; specify its directory with --dir, or create one with 'quorumgate tls init'");
         }
     }
 
-    static CertificateAuthority create(Path folder, Instant end) throws IOException, GeneralSecurityException {
+    static CertificateAuthority create(Path directory, Instant end) throws IOException, GeneralSecurityException {
         KeyPair keys = CertificateBuilder.newKeys();
         X509Certificate certificate = CertificateBuilder.ca(keys, end);
-        PemOutput.createKey(folder.resolve(KEY), keys.getPrivate());
-        PemOutput.writeCertificates(folder.resolve(PemFiles.CA_CERTS), List.of(certificate));
-        return open(folder);
+        PemOutput.createKey(directory.resolve(KEY), keys.getPrivate());
+        PemOutput.writeCertificates(directory.resolve(PemFiles.CA_CERTS), List.of(certificate));
+        return open(directory);
     }
 
-    static CertificateAuthority open(Path folder) throws IOException {
-        requireIn(folder);
-        Path file = folder.resolve(PemFiles.CA_CERTS);
+    static CertificateAuthority open(Path directory) throws IOException {
+        requireIn(directory);
+        Path file = directory.resolve(PemFiles.CA_CERTS);
         List<X509Certificate> trusted = PemFiles.certificates(file);
-        PrivateKey key = PemFiles.privateKey(folder.resolve(KEY));
+        PrivateKey key = PemFiles.privateKey(directory.resolve(KEY));
         X509Certificate own = trusted.stream()
                 .filter(each -> each.getBasicConstraints() >= 0 && Credentials.belongTogether(each, key))
                 .findFirst()
                 .orElseThrow(() ->
-                        new IOException("'" + folder.resolve(KEY) + "' is not the key of a CA in '" + file + "'"));
-        return new CertificateAuthority(folder, trusted, own, key);
+                        new IOException("'" + directory.resolve(KEY) + "' is not the key of a CA in '" + file + "'"));
+        return new CertificateAuthority(directory, trusted, own, key);
     }
 
     X509Certificate certificate() {
@@ -97,8 +97,8 @@ final class CertificateAuthority {
         all.set(
                 all.indexOf(certificate),
                 CertificateBuilder.extended(certificate, key, end.isAfter(end()) ? end : end()));
-        PemOutput.writeCertificates(folder.resolve(PemFiles.CA_CERTS), all);
-        return open(folder);
+        PemOutput.writeCertificates(directory.resolve(PemFiles.CA_CERTS), all);
+        return open(directory);
     }
 
     /** No certificate outlasts the authority, so the alerts about certificates also cover its end. */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * The node or operator that a certificate identifies.
  *
- * @param name the common name, and the name of the folder with its files
+ * @param name the common name, and the name of the directory with its files
  * @param alternativeNames host names, IP addresses and e-mail addresses
  */
 record CertificateSubject(CertificateRole role, String name, List<String> alternativeNames) {

@@ -22,7 +22,7 @@ final class CertificateTable {
             .column("expires")
             .column("names");
 
-    void add(Path folder, X509Certificate certificate, CertificateStatus result) throws CertificateParsingException {
+    void add(Path directory, X509Certificate certificate, CertificateStatus result) throws CertificateParsingException {
         List<String> names = AlternativeNames.of(certificate).stream()
                 .map(name -> CertificateSubject.isAddress(name) ? InetAddresses.toAddrString(InetAddresses.forString(name)) : name)
                 .toList();
@@ -32,7 +32,7 @@ final class CertificateTable {
             default -> CellStyle.PLAIN;
         };
         rows.row(
-                Cell.of(folder.toString()),
+                Cell.of(directory.toString()),
                 Cell.of(CertificateRole.of(certificate).word()),
                 Cell.of(result.name().toLowerCase(Locale.ROOT)).in(mood),
                 Cell.time(certificate.getNotAfter().toInstant(), Instant.now()),

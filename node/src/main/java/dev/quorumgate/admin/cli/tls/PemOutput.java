@@ -42,14 +42,14 @@ final class PemOutput {
     }
 
     private static void write(Path file, String text, String mode, CopyOption... options) throws IOException {
-        Path folder = file.toAbsolutePath().resolveSibling("");
-        if (!Files.isDirectory(folder)) {
-            if (Files.exists(folder)) {
-                throw new IOException("'" + folder + "' is not a directory");
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        if (!Files.isDirectory(directory)) {
+            if (Files.exists(directory)) {
+                throw new IOException("'" + directory + "' is not a directory");
             }
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         }
-        Path unfinished = Files.createTempFile(folder, ".", ".tmp"); // it has the mode 0600
+        Path unfinished = Files.createTempFile(directory, ".", ".tmp"); // it has the mode 0600
         try {
             Files.writeString(unfinished, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(mode));

@@ -18,10 +18,10 @@ abstract class SigningCommand extends TlsCommand {
 
     final void issue(List<CertificateSubject> subjects) throws IOException, GeneralSecurityException {
         Instant end = end();
-        CertificateAuthority ca = CertificateAuthority.open(folder());
+        CertificateAuthority ca = CertificateAuthority.open(directory());
         CertificateTable table = new CertificateTable();
         for (CertificateSubject subject : subjects) {
-            SubjectFolder target = SubjectFolder.in(folder(), subject.name());
+            SubjectDirectory target = SubjectDirectory.in(directory(), subject.name());
             CertificateStatus result = target.issue(ca, subject, end);
             table.add(target.path(), target.certificate(), result);
         }

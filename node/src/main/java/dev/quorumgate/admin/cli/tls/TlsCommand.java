@@ -7,18 +7,18 @@ import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Option;
 
-/** The base of the {@code tls} commands, which work on the folder of an authority. */
+/** The base of the {@code tls} commands, which work on the directory of an authority. */
 abstract class TlsCommand extends CliCommand {
     static final String DAYS_HELP = "Validity period in days. Default: ${DEFAULT-VALUE}.";
 
-    private static final Path DEFAULT_FOLDER = Path.of("tls");
+    private static final Path DEFAULT_DIRECTORY = Path.of("tls");
     private static final int DAYS_MAX = 36_500;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "CA directory. Default: ./tls.", order = 80)
-    private Path folder = DEFAULT_FOLDER;
+    private Path directory = DEFAULT_DIRECTORY;
 
-    final Path folder() {
-        return folder;
+    final Path directory() {
+        return directory;
     }
 
     final Instant endAfter(int days) {
@@ -28,9 +28,9 @@ abstract class TlsCommand extends CliCommand {
         return Instant.now().plus(Duration.ofDays(days));
     }
 
-    /** Another {@code tls} command for the same folder, as a suggestion. */
+    /** Another {@code tls} command for the same directory, as a suggestion. */
     final String command(String words) {
         return "quorumgate tls " + words
-                + (folder.equals(DEFAULT_FOLDER) ? "" : " --dir=" + ShellQuoting.quote(folder.toString()));
+                + (directory.equals(DEFAULT_DIRECTORY) ? "" : " --dir=" + ShellQuoting.quote(directory.toString()));
     }
 }

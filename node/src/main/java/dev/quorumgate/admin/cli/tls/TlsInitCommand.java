@@ -17,23 +17,23 @@ public final class TlsInitCommand extends TlsCommand {
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
         Instant end = endAfter(days);
-        boolean exists = CertificateAuthority.existsIn(folder());
-        CertificateAuthority ca = exists ? existing() : CertificateAuthority.create(folder(), end);
+        boolean exists = CertificateAuthority.existsIn(directory());
+        CertificateAuthority ca = exists ? existing() : CertificateAuthority.create(directory(), end);
         CertificateTable table = new CertificateTable();
-        table.add(folder(), ca.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
+        table.add(directory(), ca.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
         show(table.report());
-        say("keep " + folder().resolve(CertificateAuthority.KEY) + " secret, and back it up; the nodes do not need it");
+        say("keep " + directory().resolve(CertificateAuthority.KEY) + " secret, and back it up; the nodes do not need it");
         say("next, create the node certificates: " + command("node HOST..."));
         return ExitCode.DONE;
     }
 
     private CertificateAuthority existing() {
         try {
-            return CertificateAuthority.open(folder());
+            return CertificateAuthority.open(directory());
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + folder() + "' already has a CA, but " + e.getMessage()
+                    "'" + directory() + "' already has a CA, but " + e.getMessage()
                             + "; restore the file, or use another --dir");
         }
     }

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code tls list}: shows when the certificates in a folder expire. */
+/** {@code tls list}: shows when the certificates in a directory expire. */
 @Command(
         name = "list",
         description = "Show when the CA and its certificates expire. --dir can also be the certificate directory"
@@ -20,16 +20,16 @@ public final class TlsListCommand extends TlsCommand {
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        CertificateAuthority.requireIn(folder());
+        CertificateAuthority.requireIn(directory());
         CertificateTable table = new CertificateTable();
         boolean isCaDue = false;
-        for (X509Certificate ca : PemFiles.certificates(folder().resolve(PemFiles.CA_CERTS))) {
-            table.add(folder(), ca, state(ca));
+        for (X509Certificate ca : PemFiles.certificates(directory().resolve(PemFiles.CA_CERTS))) {
+            table.add(directory(), ca, state(ca));
             isCaDue |= state(ca) != CertificateStatus.VALID;
         }
         boolean isDue = isCaDue;
-        SubjectFolder itself = SubjectFolder.in(folder(), "");
-        for (SubjectFolder each : itself.hasCertificate() ? List.of(itself) : SubjectFolder.allIn(folder())) {
+        SubjectDirectory itself = SubjectDirectory.in(directory(), "");
+        for (SubjectDirectory each : itself.hasCertificate() ? List.of(itself) : SubjectDirectory.allIn(directory())) {
             X509Certificate certificate = each.certificate();
             table.add(each.path(), certificate, state(certificate));
             isDue |= state(certificate) != CertificateStatus.VALID;

@@ -23,7 +23,7 @@ public final class TlsOperatorCommand extends SigningCommand {
         issue(names.stream().distinct().map(CertificateSubject::operator).toList());
         say("next, pass the directory to each command with --tls-dir, or: export QUORUMGATE_TLS_DIR="
                 + ShellQuoting.quote(
-                        folder().resolve(names.get(0)).toAbsolutePath().toString()));
+                        directory().resolve(names.get(0)).toAbsolutePath().toString()));
         return ExitCode.DONE;
     }
 }

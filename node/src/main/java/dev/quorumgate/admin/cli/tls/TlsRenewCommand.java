@@ -25,18 +25,18 @@ public final class TlsRenewCommand extends SigningCommand {
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
         Instant end = end();
-        CertificateAuthority ca = CertificateAuthority.open(folder());
-        List<SubjectFolder> selected = selected();
-        for (SubjectFolder each : selected) {
+        CertificateAuthority ca = CertificateAuthority.open(directory());
+        List<SubjectDirectory> selected = selected();
+        for (SubjectDirectory each : selected) {
             requireKnownIssuer(ca, each);
         }
         CertificateTable table = new CertificateTable();
         if (extendsCa) {
             Instant usual = endAfter(CertificateAuthority.DAYS);
             ca = ca.extendTo(end.isAfter(usual) ? end : usual);
-            table.add(folder(), ca.certificate(), CertificateStatus.RENEWED);
+            table.add(directory(), ca.certificate(), CertificateStatus.RENEWED);
         }
-        for (SubjectFolder each : selected) {
+        for (SubjectDirectory each : selected) {
             each.renew(ca, end);
             table.add(each.path(), each.certificate(), CertificateStatus.RENEWED);
         }
@@ -45,7 +45,7 @@ public final class TlsRenewCommand extends SigningCommand {
         if (!selected.isEmpty()) {
             say(
                     "next, copy tls.crt and ca.crt of each directory over the old files, in any order; nodes need no restart, but a load balancer needs a reload");
-            say("this renewed only certificates in '" + folder()
+            say("this renewed only certificates in '" + directory()
                     + "'; repeat it with --dir for each other CA, such as that of the load balancer");
         }
         if (extendsCa) {
@@ -54,14 +54,14 @@ public final class TlsRenewCommand extends SigningCommand {
         return ExitCode.DONE;
     }
 
-    private List<SubjectFolder> selected() throws IOException {
-        List<SubjectFolder> all = SubjectFolder.allIn(folder());
-        List<String> known = all.stream().map(SubjectFolder::name).toList();
+    private List<SubjectDirectory> selected() throws IOException {
+        List<SubjectDirectory> all = SubjectDirectory.allIn(directory());
+        List<String> known = all.stream().map(SubjectDirectory::name).toList();
         for (String name : names) {
             if (!known.contains(name)) {
                 throw new CliException(
                         ExitCode.NOT_FOUND,
-                        "there is no certificate for '" + name + "' in '" + folder() + "'; it has "
+                        "there is no certificate for '" + name + "' in '" + directory() + "'; it has "
                                 + (known.isEmpty() ? "none" : String.join(", ", known)));
             }
         }
@@ -71,7 +71,7 @@ public final class TlsRenewCommand extends SigningCommand {
     }
 
     /** A renewal must not give access to a certificate that never had it. */
-    private static void requireKnownIssuer(CertificateAuthority ca, SubjectFolder subject) throws IOException {
+    private static void requireKnownIssuer(CertificateAuthority ca, SubjectDirectory subject) throws IOException {
         if (!ca.hasSigned(subject.certificate())) {
             throw new CliException(
                     ExitCode.REFUSED,

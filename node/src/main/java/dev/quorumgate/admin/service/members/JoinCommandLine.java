@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.service.members;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.ServeCommandLine;
+import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

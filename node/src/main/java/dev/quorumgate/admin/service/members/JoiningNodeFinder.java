@@ -11,7 +11,7 @@ import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.MemberProgress;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ final class JoiningNodeFinder {
                 && member.adminAddress().equals(wanted.getAdminAddress());
     }
 
-    /** A member whose id is still unknown, because that depends on its data folder. */
+    /** A member whose id is still unknown, because that depends on its data directory. */
     static Member placeholder(MemberAddress wanted) {
         return new Member(
                 new NodeId(wanted.getName(), Optional.of("00000000")),

@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.RefusedException;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 
 /** Transfers leadership before the leader is removed. The new leader then continues with the call. */

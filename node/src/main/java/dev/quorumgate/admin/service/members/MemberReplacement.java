@@ -2,7 +2,7 @@ package dev.quorumgate.admin.service.members;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 import java.util.function.Predicate;
 

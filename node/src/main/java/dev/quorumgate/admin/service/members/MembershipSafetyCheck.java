@@ -12,7 +12,7 @@ import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.config.Machine;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -19,7 +19,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -356,7 +356,7 @@ public final class GroupStateMachine extends BaseStateMachine {
         }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
-        snapshotWriter.awaitIdle(); // Ratis replaces the folder of all snapshots next
+        snapshotWriter.awaitIdle(); // Ratis replaces the directory of all snapshots next
         checkpoints.beginReplacement();
     }
 

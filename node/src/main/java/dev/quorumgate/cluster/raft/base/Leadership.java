@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.base;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 
 /** The leadership of this node, as it knows it. */

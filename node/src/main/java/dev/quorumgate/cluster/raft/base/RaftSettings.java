@@ -13,13 +13,13 @@ import java.util.Optional;
  *
  * @param self this node
  * @param founders the members that the cluster is created with, including this node; empty for a node that joins. Ignored once the data
- *     folder has a configuration
- * @param joinState whether the node is a member, by its data folder
+ *     directory has a configuration
+ * @param joinState whether the node is a member, by its data directory
  * @param beganEmpty whether the node created its cluster alone and without data, so that it is subject to a {@link ForeignMembership}
  * @param listenHost address to bind for Raft
  * @param listenPort port to bind for Raft
  * @param tls TLS between members; empty for none
- * @param storage the data folder
+ * @param storage the data directory
  * @param commandBytesMax size of the largest command; all limits for entries in Ratis follow from it
  * @param pushTimeout maximum time for which a command is kept and retried
  * @param scrapeTimeout maximum time for a read
@@ -47,7 +47,7 @@ public record RaftSettings(
         MEMBER,
         /** The node waits to be added for the first time. Any log that it has received so far does not count. */
         JOINING,
-        /** The node was a member under another id with this data folder, and waits to be added at its new address. */
+        /** The node was a member under another id with this data directory, and waits to be added at its new address. */
         MOVING
     }
 

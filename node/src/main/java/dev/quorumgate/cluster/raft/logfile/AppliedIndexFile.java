@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.logfile;
 
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * be too low, but never too high.
  *   <li>{@code log-may-be-empty} means that the log may have no entries, because none has been
  * applied since the file was written. From the first applied entry on, Ratis always keeps at least the last entries, except
- * right after a snapshot from the leader ({@link SnapshotFolder#isReceived}).
+ * right after a snapshot from the leader ({@link SnapshotDirectory#isReceived}).
  * </ul>
  */
 public final class AppliedIndexFile implements AutoCloseable {
@@ -44,7 +44,7 @@ public final class AppliedIndexFile implements AutoCloseable {
     private @Nullable RandomAccessFile open;
     private long written;
 
-    /** @param group Ratis's folder of the cluster */
+    /** @param group Ratis's directory of the cluster */
     public AppliedIndexFile(Path group) {
         this.group = group;
         this.emptyLog = group.resolve(EMPTY_LOG);

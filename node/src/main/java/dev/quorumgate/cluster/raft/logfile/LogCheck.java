@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.raft.logfile;
 
 import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -4,10 +4,10 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Reads Ratis's files in the data folder of a stopped node, and never changes them. */
+/** Reads Ratis's files in the data directory of a stopped node, and never changes them. */
 public final class OfflineRaftStorage {
     private final Path group;
     private final Path live;
@@ -30,12 +30,12 @@ public final class OfflineRaftStorage {
         this.live = live;
     }
 
-    /** The part of a data folder that belongs to a cluster; it may not exist. */
+    /** The part of a data directory that belongs to a cluster; it may not exist. */
     public static OfflineRaftStorage in(Path storage, String clusterId) {
         return new OfflineRaftStorage(DataLayout.group(storage, clusterId), DataLayout.live(storage));
     }
 
-    /** The folder of the open database, which is created from a snapshot at each start and not needed in between. */
+    /** The directory of the open database, which is created from a snapshot at each start and not needed in between. */
     public Path live() {
         return live;
     }
@@ -56,9 +56,9 @@ public final class OfflineRaftStorage {
     }
 
     /** All snapshots, the newest first. */
-    public List<SnapshotFolder> snapshots() throws IOException {
+    public List<SnapshotDirectory> snapshots() throws IOException {
         Path all = DataLayout.snapshots(group);
-        return Files.isDirectory(all) ? SnapshotFolder.in(all) : List.of();
+        return Files.isDirectory(all) ? SnapshotDirectory.in(all) : List.of();
     }
 
     /** The members at the last applied entry; the log may have newer ones. */
@@ -80,7 +80,7 @@ public final class OfflineRaftStorage {
     }
 
     private LogPosition newestSnapshot() throws IOException {
-        return snapshots().stream().map(SnapshotFolder::at).findFirst().orElse(LogPosition.START);
+        return snapshots().stream().map(SnapshotDirectory::at).findFirst().orElse(LogPosition.START);
     }
 
     /**
@@ -100,7 +100,7 @@ public final class OfflineRaftStorage {
                 .orElse(-1L);
     }
 
-    /** The message for a folder that ends before an entry that it certainly had. */
+    /** The message for a directory that ends before an entry that it certainly had. */
     public static String endMissing(long stored, long proven) {
         return "the log ends with entry " + stored + ", but this node has applied entry " + proven
                 + "; a log segment is missing or empty";

@@ -3,9 +3,9 @@ package dev.quorumgate.cluster.raft.logfile;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,11 +18,11 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * Creates Ratis's part of a data folder before its first start. A folder that begins with a snapshot has the term, the
+ * Creates Ratis's part of a data directory before its first start. A directory that begins with a snapshot has the term, the
  * members, the snapshot, and no log. For Ratis, it looks like a log that was deleted because the snapshot contains
  * everything.
  *
- * <p>The folders of all first members must have the same term and index. A leader's first entry follows these, and the
+ * <p>The directories of all first members must have the same term and index. A leader's first entry follows these, and the
  * others accept it only if their own snapshot is at the same place.
  */
 public final class RaftStorageInitializer {
@@ -31,13 +31,13 @@ public final class RaftStorageInitializer {
 
     private RaftStorageInitializer() {}
 
-    /** Writes the files of a snapshot to a folder that does not exist yet. */
+    /** Writes the files of a snapshot to a directory that does not exist yet. */
     public interface Snapshot {
         void writeTo(Path target) throws IOException;
     }
 
     /**
-     * Writes everything that Ratis needs to the data folder {@code storage}, durably.
+     * Writes everything that Ratis needs to the data directory {@code storage}, durably.
      *
      * @param members the voters
      * @param term of the entry with the index {@code index}, the last one in the snapshot
@@ -50,7 +50,7 @@ public final class RaftStorageInitializer {
         new AppliedIndexFile(group).allowEmptyLog();
         writeConfiguration(DataLayout.current(group).resolve(StoredConfiguration.NAME), members, term, index);
         Path target =
-                SnapshotFolder.of(DataLayout.snapshots(group), term, index).path();
+                SnapshotDirectory.of(DataLayout.snapshots(group), term, index).path();
         snapshot.writeTo(target);
         sync(storage, group);
     }
@@ -64,7 +64,7 @@ public final class RaftStorageInitializer {
         sync(storage, group);
     }
 
-    /** Each folder above the group may be the root of a volume, which has files of others. */
+    /** Each directory above the group may be the root of a volume, which has files of others. */
     private static void sync(Path storage, Path group) throws IOException {
         DurableFile.syncAll(group);
         DurableFile.sync(DataLayout.raft(storage));

@@ -4,8 +4,8 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last applied configuration in the data folder of a stopped node: Ratis's file {@code raft-meta.conf}, or its {@link
+ * The last applied configuration in the data directory of a stopped node: Ratis's file {@code raft-meta.conf}, or its {@link
  * ConfigurationCopy}. If Ratis 3.3.0 cannot read its file, it silently uses the members that the cluster began with. A node
  * that began alone would then lead a second cluster.
  */
@@ -36,7 +36,7 @@ public final class StoredConfiguration {
         return clusterId.isEmpty() ? Optional.empty() : read(DataLayout.group(storage, clusterId));
     }
 
-    /** The same for Ratis's folder of a cluster. */
+    /** The same for Ratis's directory of a cluster. */
     static Optional<ClusterConfiguration> read(Path group) throws IOException {
         Path current = DataLayout.current(group);
         return newest(entryIn(current.resolve(NAME)), entryIn(current.resolve(ConfigurationCopy.NAME)))

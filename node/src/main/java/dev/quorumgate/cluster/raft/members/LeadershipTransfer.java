@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

@@ -13,7 +13,7 @@ import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.write.BarrierAppender;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

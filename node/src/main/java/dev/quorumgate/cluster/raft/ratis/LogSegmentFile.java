@@ -40,9 +40,9 @@ public record LogSegmentFile(Path path, long first, long last) implements Compar
                 : Optional.empty();
     }
 
-    /** Returns the segments in a folder, the oldest one first. */
-    public static List<LogSegmentFile> in(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    /** Returns the segments in a directory, the oldest one first. */
+    public static List<LogSegmentFile> in(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.flatMap(file -> of(file).stream()).sorted().toList();
         }
     }

@@ -8,7 +8,7 @@ import dev.quorumgate.cluster.raft.base.Leadership;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.ratis;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

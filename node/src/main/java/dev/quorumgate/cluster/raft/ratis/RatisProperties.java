@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.ratis;
 
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +63,7 @@ public final class RatisProperties {
     }
 
     private static void setStorage(RaftProperties properties, Path storage) {
-        // both default to folders below /tmp
+        // both default to directories below /tmp
         RaftServerConfigKeys.setStorageDir(
                 properties, List.of(DataLayout.raft(storage).toFile()));
         File removed = DataLayout.removed(storage).toFile();

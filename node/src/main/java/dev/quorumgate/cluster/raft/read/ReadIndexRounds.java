@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.raft.base.Leadership;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

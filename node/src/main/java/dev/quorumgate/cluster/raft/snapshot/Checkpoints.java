@@ -1,10 +1,10 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DurableFile;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.File;
 import java.io.IOException;
@@ -30,8 +30,8 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots on disk. Each is a {@link SnapshotFolder} with a checkpoint of the store. No other files may
- * be beside them, because Ratis replaces the folder of all snapshots when it installs one.
+ * The snapshots on disk. Each is a {@link SnapshotDirectory} with a checkpoint of the store. No other files may
+ * be beside them, because Ratis replaces the directory of all snapshots when it installs one.
  *
  * <p>{@link SnapshotWriter} writes the snapshots. The newest one is cached in memory, because many threads ask for it. The
  * lock keeps it in place while it is copied.
@@ -46,7 +46,7 @@ public final class Checkpoints implements StateMachineStorage {
      */
     private static final Duration SENDING = Duration.ofMinutes(5);
 
-    private @Nullable Path folder;
+    private @Nullable Path directory;
     private volatile @Nullable IncomingSnapshots incoming;
     private volatile Optional<ConfigurationCopy> members = Optional.empty();
 
@@ -61,7 +61,7 @@ public final class Checkpoints implements StateMachineStorage {
     /** When each snapshot was last read for another member, by {@link System#nanoTime}. */
     private final Map<TermIndex, Long> lastSentNanos = new ConcurrentHashMap<>();
 
-    /** Writes a checkpoint to a folder that does not exist yet. */
+    /** Writes a checkpoint to a directory that does not exist yet. */
     interface Writer {
         void writeTo(Path target) throws IOException;
     }
@@ -78,11 +78,11 @@ public final class Checkpoints implements StateMachineStorage {
 
     @Override
     public void init(RaftStorage storage) throws IOException {
-        folder = storage.getStorageDir().getStateMachineDir().toPath();
+        directory = storage.getStorageDir().getStateMachineDir().toPath();
         incoming = new IncomingSnapshots(storage.getStorageDir().getTmpDir().toPath());
         members = Optional.of(
                 new ConfigurationCopy(storage.getStorageDir().getRoot().toPath()));
-        Files.createDirectories(folder());
+        Files.createDirectories(directory());
         WorkingCopy.delete(unfinished());
         reload();
     }
@@ -90,7 +90,7 @@ public final class Checkpoints implements StateMachineStorage {
     /** Reads the disk again after Ratis has installed a snapshot. */
     public synchronized void reload() throws IOException {
         newestSize = Optional.empty();
-        List<SnapshotFolder> all = SnapshotFolder.in(folder());
+        List<SnapshotDirectory> all = SnapshotDirectory.in(directory());
         if (all.isEmpty()) {
             newest = null;
             newestMillis = OptionalLong.empty();
@@ -101,7 +101,7 @@ public final class Checkpoints implements StateMachineStorage {
                 all.size() < 2 ? RaftLog.INVALID_LOG_INDEX : all.get(1).at().index();
     }
 
-    private void makeNewest(SnapshotFolder snapshot) throws IOException {
+    private void makeNewest(SnapshotDirectory snapshot) throws IOException {
         newest = info(snapshot);
         newestMillis =
                 OptionalLong.of(Files.getLastModifiedTime(snapshot.path()).toMillis());
@@ -148,12 +148,12 @@ public final class Checkpoints implements StateMachineStorage {
         return info == null ? RaftLog.INVALID_LOG_INDEX : info.getIndex();
     }
 
-    /** The folder of the newest snapshot. */
-    Optional<Path> newestFolder() {
+    /** The directory of the newest snapshot. */
+    Optional<Path> newestDirectory() {
         SnapshotInfo info = newest;
         return info == null
                 ? Optional.empty()
-                : Optional.of(folderOf(info.getTermIndex()).path());
+                : Optional.of(directoryOf(info.getTermIndex()).path());
     }
 
     /**
@@ -165,10 +165,10 @@ public final class Checkpoints implements StateMachineStorage {
         Path unfinished = unfinished();
         WorkingCopy.delete(unfinished);
         writer.writeTo(unfinished);
-        SnapshotFolder finished = folderOf(at);
+        SnapshotDirectory finished = directoryOf(at);
         synchronized (this) {
             Files.move(unfinished, finished.path(), StandardCopyOption.ATOMIC_MOVE);
-            DurableFile.sync(folder());
+            DurableFile.sync(directory());
             long before = newestIndex();
             makeNewest(finished);
             previousIndex = before;
@@ -189,13 +189,13 @@ public final class Checkpoints implements StateMachineStorage {
      * @throws IOException if there is no snapshot at the moment
      */
     synchronized Copied copyNewest(Path target) throws IOException {
-        Optional<Path> newestFolder = newestFolder();
-        if (newestFolder.isEmpty() || newestSize.isEmpty()) {
+        Optional<Path> newestDirectory = newestDirectory();
+        if (newestDirectory.isEmpty() || newestSize.isEmpty()) {
             throw new IOException(
                     "this node has no snapshot right now: it is starting or receiving one; try again in a moment");
         }
-        WorkingCopy.make(newestFolder, target);
-        return new Copied(newestFolder.get(), newestIndex(), newestSize.get());
+        WorkingCopy.make(newestDirectory, target);
+        return new Copied(newestDirectory.get(), newestIndex(), newestSize.get());
     }
 
     /** Records the members, which are not part of a snapshot. */
@@ -224,14 +224,14 @@ public final class Checkpoints implements StateMachineStorage {
         newestSize = Optional.empty();
     }
 
-    /** Writes the renames through to the disk by which Ratis has replaced the folder of all snapshots. */
+    /** Writes the renames through to the disk by which Ratis has replaced the directory of all snapshots. */
     public void syncReplacement() throws IOException {
-        DurableFile.sync(folder().resolve(".."));
+        DurableFile.sync(directory().resolve(".."));
     }
 
     @Override
     public void format() {
-        // Ratis formats a new storage folder as a whole; at that time, it has none of our files
+        // Ratis formats a new storage directory as a whole; at that time, it has none of our files
     }
 
     @Override
@@ -241,9 +241,9 @@ public final class Checkpoints implements StateMachineStorage {
 
     /** Deletes all but the newest snapshots and those that are being sent. */
     synchronized void deleteOld() throws IOException {
-        List<SnapshotFolder> all = SnapshotFolder.in(folder());
+        List<SnapshotDirectory> all = SnapshotDirectory.in(directory());
         lastSentNanos.keySet().removeIf(snapshot -> !isBeingSent(snapshot));
-        for (SnapshotFolder old : all.subList(Math.min(KEPT, all.size()), all.size())) {
+        for (SnapshotDirectory old : all.subList(Math.min(KEPT, all.size()), all.size())) {
             if (!isBeingSent(old.termIndex())) {
                 WorkingCopy.delete(old.path());
             }
@@ -260,8 +260,8 @@ public final class Checkpoints implements StateMachineStorage {
         return null; // Ratis's own choice
     }
 
-    private Path folder() {
-        Path known = folder;
+    private Path directory() {
+        Path known = directory;
         if (known == null) {
             throw new IllegalStateException("used before init");
         }
@@ -269,14 +269,14 @@ public final class Checkpoints implements StateMachineStorage {
     }
 
     private Path unfinished() {
-        return folder().resolve("checkpoint.unfinished");
+        return directory().resolve("checkpoint.unfinished");
     }
 
-    private SnapshotFolder folderOf(TermIndex at) {
-        return SnapshotFolder.of(folder(), at.getTerm(), at.getIndex());
+    private SnapshotDirectory directoryOf(TermIndex at) {
+        return SnapshotDirectory.of(directory(), at.getTerm(), at.getIndex());
     }
 
-    private SnapshotInfo info(SnapshotFolder snapshot) throws IOException {
+    private SnapshotInfo info(SnapshotDirectory snapshot) throws IOException {
         List<FileInfo> files =
                 snapshot.files().stream().map(path -> new FileInfo(path, null)).toList();
         return new FileListSnapshotInfo(files, snapshot.termIndex()) {

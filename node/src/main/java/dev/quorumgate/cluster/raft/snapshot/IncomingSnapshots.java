@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
+import dev.quorumgate.storage.directory.DurableFile;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class IncomingSnapshots {
     synchronized void accept() throws IOException {
         try {
             Path transfer = transfers().get(0);
-            verify(SnapshotFolder.in(transfer).stream()
+            verify(SnapshotDirectory.in(transfer).stream()
                     .findFirst()
                     .orElseThrow(() -> new IOException("it has no files")));
             DurableFile.syncAll(directory);
@@ -45,7 +45,7 @@ public final class IncomingSnapshots {
         }
     }
 
-    private void verify(SnapshotFolder snapshot) throws IOException {
+    private void verify(SnapshotDirectory snapshot) throws IOException {
         Path copy = directory.resolve("verification");
         WorkingCopy.make(Optional.of(snapshot.path()), copy);
         try (ReadOnlyStore store = ReadOnlyStore.open(copy, snapshot.path().getFileName())) {

@@ -9,23 +9,23 @@ import java.nio.file.Path;
 
 /** A snapshot that does not change until it is closed. Used by one thread. */
 public final class PinnedSnapshot implements Closeable {
-    private final Path folder;
+    private final Path directory;
     private final ReadOnlyStore store;
     private final ReadOnlyStore.About about;
     private final Checkpoints.Copied copied;
 
-    private PinnedSnapshot(Path folder, ReadOnlyStore store, Checkpoints.Copied copied) throws IOException {
-        this.folder = folder;
+    private PinnedSnapshot(Path directory, ReadOnlyStore store, Checkpoints.Copied copied) throws IOException {
+        this.directory = directory;
         this.store = store;
         this.copied = copied;
         this.about = store.about();
     }
 
-    /** Opens the copy in {@code folder}, which is deleted when this is closed. */
-    static PinnedSnapshot open(Path folder, Checkpoints.Copied copied) throws IOException {
-        ReadOnlyStore store = ReadOnlyStore.open(folder, copied.origin());
+    /** Opens the copy in {@code directory}, which is deleted when this is closed. */
+    static PinnedSnapshot open(Path directory, Checkpoints.Copied copied) throws IOException {
+        ReadOnlyStore store = ReadOnlyStore.open(directory, copied.origin());
         try {
-            return new PinnedSnapshot(folder, store, copied);
+            return new PinnedSnapshot(directory, store, copied);
         } catch (IOException | RuntimeException e) {
             store.close();
             throw e;
@@ -58,6 +58,6 @@ public final class PinnedSnapshot implements Closeable {
     @Override
     public void close() throws IOException {
         store.close();
-        WorkingCopy.delete(folder);
+        WorkingCopy.delete(directory);
     }
 }

@@ -10,22 +10,22 @@ import java.util.UUID;
  * them all. A copy shares the tables, so it only costs the space of tables that would otherwise be deleted.
  */
 public final class SnapshotPins {
-    private final Path folder;
+    private final Path directory;
     private final Checkpoints checkpoints;
 
-    public SnapshotPins(Path folder, Checkpoints checkpoints) {
-        this.folder = folder;
+    public SnapshotPins(Path directory, Checkpoints checkpoints) {
+        this.directory = directory;
         this.checkpoints = checkpoints;
     }
 
     /** Deletes the copies of a killed process. */
     public void clear() throws IOException {
-        WorkingCopy.delete(folder);
+        WorkingCopy.delete(directory);
     }
 
     /** A copy of the newest snapshot. */
     public PinnedSnapshot pin() throws IOException {
-        Path copy = folder.resolve(UUID.randomUUID().toString());
+        Path copy = directory.resolve(UUID.randomUUID().toString());
         try {
             return PinnedSnapshot.open(copy, checkpoints.copyNewest(copy));
         } catch (IOException | RuntimeException e) {

@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.workaround.OpenSegmentHandles;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ public final class SnapshotRequests implements AutoCloseable {
     private final RatisDivision division;
     private final SnapshotWriter writer;
     private final Checkpoints checkpoints;
-    private final Path logFolder;
+    private final Path logDirectory;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("raft-snapshots");
     private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
     private final AtomicBoolean isAutomaticQueued = new AtomicBoolean();
@@ -33,7 +33,7 @@ public final class SnapshotRequests implements AutoCloseable {
         this.division = division;
         this.writer = writer;
         this.checkpoints = checkpoints;
-        this.logFolder = DataLayout.current(DataLayout.group(
+        this.logDirectory = DataLayout.current(DataLayout.group(
                 settings.storage(), division.groupId().getUuid().toString()));
     }
 
@@ -113,7 +113,7 @@ public final class SnapshotRequests implements AutoCloseable {
         // An installation empties the queue of the log, and deletes the log itself.
         if (index > forgottenIndex && !writer.isPaused()) {
             forgottenIndex = index;
-            OpenSegmentHandles held = OpenSegmentHandles.in(logFolder);
+            OpenSegmentHandles held = OpenSegmentHandles.in(logDirectory);
             // Ratis logs a failure.
             Futures.whenDone(division.forgetLog(index), (purged, failure) -> {
                 if (!thread.run(held::release)) {

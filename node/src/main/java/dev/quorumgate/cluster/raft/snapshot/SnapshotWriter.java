@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.text.ByteCount;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.LiveStore;
@@ -52,7 +52,7 @@ public final class SnapshotWriter {
     private volatile boolean hasFailed;
     private volatile boolean isAwaited;
 
-    /** @param isPaused whether Ratis is installing a snapshot from the leader, for which it replaces the folder of all snapshots */
+    /** @param isPaused whether Ratis is installing a snapshot from the leader, for which it replaces the directory of all snapshots */
     public SnapshotWriter(
             UUID clusterId,
             RaftSettings settings,
@@ -77,10 +77,10 @@ public final class SnapshotWriter {
     }
 
     private AppliedState loadNewest() throws IOException {
-        Path origin = checkpoints.newestFolder().orElse(DataLayout.live(settings.storage()));
+        Path origin = checkpoints.newestDirectory().orElse(DataLayout.live(settings.storage()));
         GroupStore.Content content;
         try {
-            content = store.open(checkpoints.newestFolder());
+            content = store.open(checkpoints.newestDirectory());
         } catch (CorruptStoreException e) {
             throw new IOException(
                     "snapshot '" + origin + "' is unusable: " + e.getMessage() + ". " + DataLayout.SNAPSHOT_REMEDY
@@ -208,7 +208,7 @@ public final class SnapshotWriter {
         }
     }
 
-    /** The folder of the store, while the apply thread waits for it. */
+    /** The directory of the store, while the apply thread waits for it. */
     public Optional<Path> awaitedStore() {
         return isAwaited ? Optional.of(DataLayout.live(settings.storage())) : Optional.empty();
     }

@@ -2,8 +2,8 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quorumgate.common.text.FileFailure;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public final class ConfigurationCopy {
     @GuardedBy("this")
     private @Nullable LogEntryProto saved;
 
-    /** @param group Ratis's folder of the cluster */
+    /** @param group Ratis's directory of the cluster */
     public ConfigurationCopy(Path group) {
         this.file = DataLayout.current(group).resolve(NAME);
         this.saved = read();

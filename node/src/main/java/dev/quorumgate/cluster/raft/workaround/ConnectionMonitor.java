@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

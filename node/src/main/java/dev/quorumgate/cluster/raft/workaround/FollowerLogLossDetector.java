@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.raft.ratis.PrivateField;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;

@@ -27,10 +27,10 @@ public final class OpenSegmentHandles {
     }
 
     /** Opens the oldest files of the log. A failure only costs time. */
-    public static OpenSegmentHandles in(Path folder) {
+    public static OpenSegmentHandles in(Path directory) {
         List<FileChannel> held = new ArrayList<>();
         try {
-            List<LogSegmentFile> all = LogSegmentFile.in(folder);
+            List<LogSegmentFile> all = LogSegmentFile.in(directory);
             for (LogSegmentFile segment : all.subList(0, Math.min(all.size(), FILES_MAX))) {
                 held.add(FileChannel.open(segment.path()));
             }

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.model.FencingState;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

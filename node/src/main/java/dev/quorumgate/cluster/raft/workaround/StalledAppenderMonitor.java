@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.raft.workaround;
 import dev.quorumgate.cluster.raft.ratis.PrivateField;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.common.text.FileFailure;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

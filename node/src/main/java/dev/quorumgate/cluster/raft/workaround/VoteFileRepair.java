@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.raft.workaround;
 import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ public final class VoteFileRepair {
 
     private VoteFileRepair() {}
 
-    /** Whether the file in Ratis's folder of a cluster was emptied. */
+    /** Whether the file in Ratis's directory of a cluster was emptied. */
     public static boolean isIn(Path group) throws IOException {
         return Files.exists(file(group)) && Files.size(file(group)) == 0;
     }

@@ -2,7 +2,7 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 import java.util.Optional;
 

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The links to a group, relative to the folder of the pages.
+ * The links to a group, relative to the directory of the pages.
  *
  * @param query with the labels of the group, for its own page
  * @param path for pushes, after {@code metrics} and {@code api/v2/groups}; empty if no path identifies the group

@@ -23,7 +23,7 @@ import org.commonmark.renderer.html.HtmlRenderer;
 public record ManualPage(String html) {
     public static final String FIRST = "docs/README.md";
 
-    /** A path in the repository. It cannot leave the folder of the pages. */
+    /** A path in the repository. It cannot leave the directory of the pages. */
     private static final Pattern NAME = Pattern.compile("([\\w-]+/){0,2}[\\w-]+\\.md");
 
     /** Earlier releases had these pages at other paths, and alerts that operators have installed still link to them. */

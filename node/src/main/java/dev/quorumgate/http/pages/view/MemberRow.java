@@ -7,7 +7,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.proto.admin.StatusReply;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package dev.quorumgate.http.pages.view;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,9 +77,9 @@ public record StatusPage(
                     DisplayFormat.bytes(disk.freeBytes()) + " of " + DisplayFormat.bytes(disk.totalBytes())
                             + " (pushes are rejected below " + DisplayFormat.bytes(disk.reserveBytes()) + ")"));
         }
-        String folder = flags.get("storage.path");
-        if (folder != null) {
-            facts.add(new Fact("Data directory", folder));
+        String directory = flags.get("storage.path");
+        if (directory != null) {
+            facts.add(new Fact("Data directory", directory));
         }
         Runtime runtime = Runtime.getRuntime();
         facts.add(new Fact(

@@ -31,11 +31,11 @@ class TlsCommandsTest {
     @TempDir
     Path temp;
 
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void createAnCa() {
-        folder = temp.resolve("my tls");
+        directory = temp.resolve("my tls");
         tls(ExitCode.DONE, "init", "--days=400");
     }
 
@@ -43,7 +43,7 @@ class TlsCommandsTest {
     void aNodeAcceptsItsFilesForAllItsNames() throws Exception {
         String longName = "a".repeat(63) + ".example";
         assertThat(tls(ExitCode.DONE, "node", "host1", "10.0.0.2", "fd00::3", longName, "--san=*.example.net,10.0.0.9"))
-                .contains("--cluster.tls-dir", "--dir='" + folder + "'");
+                .contains("--cluster.tls-dir", "--dir='" + directory + "'");
 
         for (String host : List.of("host1", "10.0.0.2", "fd00::3", longName)) {
             try (ReloadingTls node = ReloadingTls.open(files(host))) {
@@ -52,11 +52,11 @@ class TlsCommandsTest {
                 assertThat(node.isFor("host2")).isFalse();
             }
         }
-        for (Path key : List.of(folder.resolve("ca.key"), files("host1").key())) {
+        for (Path key : List.of(directory.resolve("ca.key"), files("host1").key())) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
                     .isEqualTo("rw-------");
         }
-        assertThat(folder.resolve("host1").toFile().list()).containsExactlyInAnyOrder("ca.crt", "tls.crt", "tls.key");
+        assertThat(directory.resolve("host1").toFile().list()).containsExactlyInAnyOrder("ca.crt", "tls.crt", "tls.key");
     }
 
     @Test
@@ -89,10 +89,10 @@ class TlsCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"ca.crt", "ca.key"})
     void halfOfAnAuthorityIsNotOverwritten(String lost) throws Exception {
-        Files.delete(folder.resolve(lost));
+        Files.delete(directory.resolve(lost));
 
         assertThat(tls(ExitCode.REFUSED, "init")).contains(lost + "' does not exist");
-        assertThat(folder.resolve(lost)).doesNotExist();
+        assertThat(directory.resolve(lost)).doesNotExist();
     }
 
     @Test
@@ -115,7 +115,7 @@ class TlsCommandsTest {
                 }
             }
         }
-        assertThat(renewed.caCerts()).hasSameTextualContentAs(folder.resolve("ca.crt"));
+        assertThat(renewed.caCerts()).hasSameTextualContentAs(directory.resolve("ca.crt"));
     }
 
     @Test
@@ -132,8 +132,8 @@ class TlsCommandsTest {
     void noCertificateOutlastsItsAuthority() throws Exception {
         assertThat(tls(ExitCode.DONE, "node", "host1", "--days=500")).contains("in 399d", "renew --authority");
 
-        folder = temp.resolve("expired");
-        CertificateAuthority.create(folder, Instant.now().minusSeconds(60));
+        directory = temp.resolve("expired");
+        CertificateAuthority.create(directory, Instant.now().minusSeconds(60));
         assertThat(tls(ExitCode.REFUSED, "node", "host1")).contains("the CA expired");
         tls(ExitCode.DONE, "renew", "--authority");
         assertThat(tls(ExitCode.DONE, "node", "host1")).contains("in 364d");
@@ -142,8 +142,8 @@ class TlsCommandsTest {
     @Test
     void anAuthorityFromOpensslTakesOverACertificateOnlyOnRequest() throws Exception {
         tls(ExitCode.DONE, "node", "host1");
-        Files.delete(folder.resolve("ca.key"));
-        new TestCa(folder).sign(1, "unused");
+        Files.delete(directory.resolve("ca.key"));
+        new TestCa(directory).sign(1, "unused");
 
         assertThat(tls(ExitCode.REFUSED, "renew")).contains("another CA");
         assertThat(tls(ExitCode.DONE, "node", "host1")).contains("renewed");
@@ -175,30 +175,30 @@ class TlsCommandsTest {
         tls(ExitCode.NOT_FOUND, "renew", name);
 
         assertThat(temp.toFile().list()).containsExactly("my tls");
-        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("ca.crt", "ca.key");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("ca.crt", "ca.key");
     }
 
     @Test
     void namesTheCauseOfAMistake() {
         assertThat(tls(ExitCode.USAGE, "node", "10.0.0.256")).contains("IP address");
         assertThat(tls(ExitCode.USAGE, "node", "host1", "--days=0")).contains("--days");
-        folder = folder.resolve("ca.crt");
+        directory = directory.resolve("ca.crt");
         assertThat(tls(ExitCode.NOT_FOUND, "node", "host1")).contains("quorumgate tls init");
         assertThat(tls(ExitCode.FAILED, "init")).contains("is not a directory");
     }
 
     private PemFiles files(String name) {
-        return PemFiles.in(folder.resolve(name));
+        return PemFiles.in(directory.resolve(name));
     }
 
     private X509Certificate certificate(String name) throws IOException {
-        return SubjectFolder.in(folder, name).certificate();
+        return SubjectDirectory.in(directory, name).certificate();
     }
 
     private String tls(ExitCode expected, String... words) {
         List<String> arguments = new ArrayList<>(List.of("tls"));
         arguments.addAll(List.of(words));
-        arguments.add("--dir=" + folder);
+        arguments.add("--dir=" + directory);
         StringWriter text = new StringWriter();
         int code = Cli.run(arguments, new PrintWriter(text), new PrintWriter(text));
         assertThat(code).as("%s", text).isEqualTo(expected.number());

@@ -14,7 +14,7 @@ import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.proto.admin.ReplaceMemberRequest;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.net.InetAddress;

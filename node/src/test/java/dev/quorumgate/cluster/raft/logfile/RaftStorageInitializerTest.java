@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: Ratis takes folders that were made by hand, of a snapshot and without a log, as its own. Method: real Ratis, several
+ * Goal: Ratis takes directories that were made by hand, of a snapshot and without a log, as its own. Method: real Ratis, several
  * members in this process.
  */
 @Tag("slow")
@@ -48,7 +48,7 @@ class RaftStorageInitializerTest {
     private static final long TERM = 7;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
@@ -82,7 +82,7 @@ class RaftStorageInitializerTest {
 
     private void begins(InitialMembers members) throws Exception {
         for (Member member : members.all()) {
-            writeFolder(member, members);
+            writeDirectory(member, members);
         }
         for (Member member : members.all()) {
             start(member, members);
@@ -112,9 +112,9 @@ class RaftStorageInitializerTest {
         return withoutIndex(read(last));
     }
 
-    private void writeFolder(Member member, InitialMembers members) throws IOException {
+    private void writeDirectory(Member member, InitialMembers members) throws IOException {
         List<Batch> log = new RandomLog(5, 20).batches(60);
-        Path scratch = folder.resolve("scratch-" + member.name());
+        Path scratch = directory.resolve("scratch-" + member.name());
         try (GroupStore store = GroupStore.open(scratch, CLUSTER.toString())) {
             StateView groups = store.load().groups();
             for (Batch batch : log) {
@@ -133,7 +133,7 @@ class RaftStorageInitializerTest {
     }
 
     private Path storage(Member member) {
-        return folder.resolve(member.name());
+        return directory.resolve(member.name());
     }
 
     private void start(Member self, InitialMembers members) throws IOException {

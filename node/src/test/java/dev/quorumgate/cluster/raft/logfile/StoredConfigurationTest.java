@@ -57,7 +57,7 @@ class StoredConfigurationTest {
     }
 
     @BeforeEach
-    void copyTheFolder() throws IOException {
+    void copyTheDirectory() throws IOException {
         for (Path each : LiveFiles.under(original).keySet()) {
             Path copy = storage.resolve(original.relativize(each));
             Files.createDirectories(copy.resolveSibling(""));
@@ -83,7 +83,7 @@ class StoredConfigurationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"EMPTY", "OUTDATED"})
-    void aFolderOfAnEarlierVersionGetsTheMembersFromItsLog(Damage damage) throws Exception {
+    void aDirectoryOfAnEarlierVersionGetsTheMembersFromItsLog(Damage damage) throws Exception {
         Files.delete(file("members.conf"));
         cause(damage);
 

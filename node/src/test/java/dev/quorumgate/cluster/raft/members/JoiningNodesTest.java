@@ -7,7 +7,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -19,7 +19,7 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.TestSettings;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.proto.peer.JoinReply;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Path;

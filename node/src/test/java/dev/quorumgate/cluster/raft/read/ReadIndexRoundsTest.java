@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.NoPeers;
 import dev.quorumgate.cluster.raft.base.Leadership;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

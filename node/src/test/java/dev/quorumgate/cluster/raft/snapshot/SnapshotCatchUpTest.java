@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.http.Logs;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ class SnapshotCatchUpTest {
 
     private void flipBitInSnapshot(Member member) throws IOException {
         Path snapshots = DataLayout.snapshots(DataLayout.group(cluster.storage(member), LocalCluster.ID.toString()));
-        Path table = SnapshotFolder.in(snapshots).get(0).files().stream()
+        Path table = SnapshotDirectory.in(snapshots).get(0).files().stream()
                 .filter(file -> file.toString().endsWith(".sst"))
                 .findFirst()
                 .orElseThrow();

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.raft.workaround;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,24 +17,24 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class OpenSegmentHandlesTest {
     @Test
-    void keepsDeletedSegmentsOpenUntilTheyAreReleased(@TempDir Path folder) throws IOException {
+    void keepsDeletedSegmentsOpenUntilTheyAreReleased(@TempDir Path directory) throws IOException {
         for (String name : List.of("log_0-9", "log_inprogress_10", "raft-meta")) {
-            Files.createFile(folder.resolve(name));
+            Files.createFile(directory.resolve(name));
         }
-        OpenSegmentHandles segments = OpenSegmentHandles.in(folder);
-        Files.delete(folder.resolve("log_0-9"));
-        assertThat(openFiles(folder)).containsExactlyInAnyOrder("log_0-9 (deleted)", "log_inprogress_10");
+        OpenSegmentHandles segments = OpenSegmentHandles.in(directory);
+        Files.delete(directory.resolve("log_0-9"));
+        assertThat(openFiles(directory)).containsExactlyInAnyOrder("log_0-9 (deleted)", "log_inprogress_10");
 
         segments.release();
-        assertThat(openFiles(folder)).isEmpty();
+        assertThat(openFiles(directory)).isEmpty();
     }
 
-    private static List<String> openFiles(Path folder) throws IOException {
+    private static List<String> openFiles(Path directory) throws IOException {
         List<String> names = new ArrayList<>();
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
             for (Path descriptor : descriptors.toList()) {
                 Path file = target(descriptor);
-                if (folder.toRealPath().equals(file.getParent())) {
+                if (directory.toRealPath().equals(file.getParent())) {
                     names.add(file.getFileName().toString());
                 }
             }

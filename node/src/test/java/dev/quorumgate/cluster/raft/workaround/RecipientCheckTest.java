@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: an empty folder in the place of a member that is gone never answers for it. */
+/** Goal: an empty directory in the place of a member that is gone never answers for it. */
 class RecipientCheckTest {
     private static final NodeId SELF = NodeId.of("n3~0123abcd");
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.TestNode;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
-import dev.quorumgate.cluster.raft.logfile.RaftFolder;
+import dev.quorumgate.cluster.raft.logfile.RaftDirectory;
 import dev.quorumgate.state.apply.TestPushes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: a term that cannot be written costs neither the stored one nor the election. Method: a real node, and a folder in the
+ * Goal: a term that cannot be written costs neither the stored one nor the election. Method: a real node, and a directory in the
  * place of the temporary file.
  */
 @Timeout(60)
@@ -70,9 +70,9 @@ class VoteFileTest {
     @Test
     void aNodeWithAnEmptiedFileContinuesInAMuchLaterTerm() throws Exception {
         Files.write(current().resolve("raft-meta"), new byte[0]);
-        RaftFolder folder = RaftFolder.of(storage, CLUSTER.toString());
-        assertThat(folder.missing(true)).isEmpty();
-        folder.prepare(); // for a folder of the first versions
+        RaftDirectory directory = RaftDirectory.of(storage, CLUSTER.toString());
+        assertThat(directory.missing(true)).isEmpty();
+        directory.prepare(); // for a directory of the first versions
 
         try (TestNode node = start()) {
             assertThat(node.read().byKey().size()).isEqualTo(1);

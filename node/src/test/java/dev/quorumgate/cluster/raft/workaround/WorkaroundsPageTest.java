@@ -55,8 +55,8 @@ class WorkaroundsPageTest {
         assertThat(PAGE).content().contains("**Ratis " + version.group(1) + "**");
     }
 
-    private static Stream<Path> sourcesIn(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static Stream<Path> sourcesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.toString().endsWith(".java")).toList().stream();
         }
     }

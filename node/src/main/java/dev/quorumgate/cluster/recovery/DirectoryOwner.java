@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -13,29 +13,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The user and group of a data folder. If root restores a folder, it is given to them, because the node usually runs as another
+ * The user and group of a data directory. If root restores a directory, it is given to them, because the node usually runs as another
  * user and must be able to write.
  */
-final class FolderOwner {
+final class DirectoryOwner {
     private final PosixFileAttributes model;
 
-    private FolderOwner(PosixFileAttributes model) {
+    private DirectoryOwner(PosixFileAttributes model) {
         this.model = model;
     }
 
-    /** Returns the owner of {@code folder}, or of the folder in which it will be created. */
-    static FolderOwner of(Path folder) throws IOException {
-        Path existing = folder.toAbsolutePath().normalize();
+    /** Returns the owner of {@code directory}, or of the directory in which it will be created. */
+    static DirectoryOwner of(Path directory) throws IOException {
+        Path existing = directory.toAbsolutePath().normalize();
         while (!Files.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
-        return new FolderOwner(Files.readAttributes(existing, PosixFileAttributes.class));
+        return new DirectoryOwner(Files.readAttributes(existing, PosixFileAttributes.class));
     }
 
-    /** Changes the owner of a folder and its content. Only root can do that; for other users, this has no effect. */
-    void take(Path folder) throws IOException {
+    /** Changes the owner of a directory and its content. Only root can do that; for other users, this has no effect. */
+    void take(Path directory) throws IOException {
         List<Path> all = new ArrayList<>();
-        collect(folder.toRealPath(), all);
+        collect(directory.toRealPath(), all);
         for (Path each : all) {
             PosixFileAttributeView view =
                     Files.getFileAttributeView(each, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,20 +32,20 @@ class DataDirectoryTest {
 
     @Test
     void remembersItsCluster() throws IOException {
-        try (DataDirectory folder = DataDirectory.open(temp.resolve("data"))) {
-            assertThat(folder.identity()).isEmpty();
-            folder.mark(IDENTITY);
+        try (DataDirectory directory = DataDirectory.open(temp.resolve("data"))) {
+            assertThat(directory.identity()).isEmpty();
+            directory.mark(IDENTITY);
         }
 
-        try (DataDirectory folder = DataDirectory.open(temp.resolve("data"))) {
-            assertThat(folder.identity()).contains(IDENTITY);
+        try (DataDirectory directory = DataDirectory.open(temp.resolve("data"))) {
+            assertThat(directory.identity()).contains(IDENTITY);
         }
     }
 
     @Test
     void marksAFoundingMemberLikeThePreviousVersion() throws IOException {
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            folder.mark(IDENTITY);
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            directory.mark(IDENTITY);
         }
 
         assertThat(Files.readAllLines(temp.resolve("identity")).subList(1, 7))
@@ -61,10 +61,10 @@ class DataDirectoryTest {
     @ParameterizedTest
     @MethodSource("laterIdentities")
     void remembersRemovedMembers(DataDirectory.Identity identity) throws IOException {
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            folder.mark(identity);
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            directory.mark(identity);
 
-            assertThat(folder.identity()).contains(identity);
+            assertThat(directory.identity()).contains(identity);
         }
     }
 
@@ -88,8 +88,8 @@ class DataDirectoryTest {
     void readsFilesOfTheFirstVersionOfFormat2() throws IOException {
         Files.copy(Path.of("src/test/resources/formats/v0.1/identity-format-2"), temp.resolve("identity"));
 
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThat(folder.identity())
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.identity())
                     .contains(new DataDirectory.Identity(
                             "n4",
                             "042294f6-0d48-4a28-9d85-dc4ba7af9ce7",
@@ -116,35 +116,35 @@ class DataDirectoryTest {
 
     @Test
     void remembersTheOtherMembers() throws IOException {
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            folder.rememberMember("n2", "a");
-            folder.rememberMember("n3", "b");
-            folder.rememberMember("n2", "c");
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            directory.rememberMember("n2", "a");
+            directory.rememberMember("n3", "b");
+            directory.rememberMember("n2", "c");
         }
 
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThat(folder.knownMembers()).isEqualTo(Map.of("n2", "c", "n3", "b"));
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.knownMembers()).isEqualTo(Map.of("n2", "c", "n3", "b"));
         }
     }
 
     @Test
     void remembersTheLastStart() throws IOException {
         ServeCommandLine start = new ServeCommandLine(List.of("--cluster.node-id=n1", "--storage.path=/my data"));
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThat(folder.lastStart().flags()).isEmpty();
-            folder.rememberStart(new ServeCommandLine(List.of("--storage.path=/other")));
-            folder.rememberStart(start);
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.lastStart().flags()).isEmpty();
+            directory.rememberStart(new ServeCommandLine(List.of("--storage.path=/other")));
+            directory.rememberStart(start);
         }
 
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThat(folder.lastStart()).isEqualTo(start);
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.lastStart()).isEqualTo(start);
         }
     }
 
     @Test
     void isUsedByOneProcessAtATime() throws IOException {
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThatThrownBy(() -> DataDirectory.open(folder.path()))
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThatThrownBy(() -> DataDirectory.open(directory.path()))
                     .hasMessage("data directory '" + temp + "' is in use by process "
                             + ProcessHandle.current().pid()
                             + "; stop it, or give this node its own --storage.path");
@@ -179,7 +179,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void isAFolder() throws IOException {
+    void isADirectory() throws IOException {
         Path file = Files.createFile(temp.resolve("file"));
 
         assertThatThrownBy(() -> DataDirectory.open(file))
@@ -190,19 +190,19 @@ class DataDirectoryTest {
     void detectsAMissingMark() throws IOException {
         Files.createDirectories(temp.resolve("raft/group"));
 
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThatThrownBy(folder::identity)
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThatThrownBy(directory::identity)
                     .hasMessageContaining("has a log but no file 'identity'; put that file back");
         }
     }
 
     @Test
     void detectsAMissingLog() throws IOException {
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            folder.mark(IDENTITY);
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            directory.mark(IDENTITY);
             Files.delete(temp.resolve("raft"));
 
-            assertThatThrownBy(folder::identity).hasMessageContaining("of node 'n1' has lost its log ('raft')");
+            assertThatThrownBy(directory::identity).hasMessageContaining("of node 'n1' has lost its log ('raft')");
         }
     }
 
@@ -210,8 +210,8 @@ class DataDirectoryTest {
     void ignoresAStartThatEndedBeforeItWasMarked() throws IOException {
         Files.createDirectories(temp.resolve("raft"));
 
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThat(folder.identity()).isEmpty();
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.identity()).isEmpty();
         }
     }
 
@@ -219,8 +219,8 @@ class DataDirectoryTest {
     void refusesAMarkOfANewerFormat() throws IOException {
         Files.writeString(temp.resolve("identity"), "format=3\n");
 
-        try (DataDirectory folder = DataDirectory.open(temp)) {
-            assertThatThrownBy(folder::identity)
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThatThrownBy(directory::identity)
                     .hasMessageContaining("has format 3, this program reads up to 2; upgrade it");
         }
     }

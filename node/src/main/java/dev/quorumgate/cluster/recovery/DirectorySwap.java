@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.common.text.FileFailure;
-import dev.quorumgate.storage.folder.DataLayout;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DataLayout;
+import dev.quorumgate.storage.directory.DurableFile;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -19,111 +19,111 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a data folder by a new one, and keeps the old one next to it, unchanged. A folder that cannot be moved, such as the root of a
+ * Replaces a data directory by a new one, and keeps the old one next to it, unchanged. A directory that cannot be moved, such as the root of a
  * volume, gets new content instead, and keeps the old one inside.
  */
-final class FolderSwap {
+final class DirectorySwap {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final String COPY = ".before-recovery-";
 
-    private final Path folder;
+    private final Path directory;
 
-    /** Where the old and the new folder are kept. */
+    /** Where the old and the new directory are kept. */
     private final Path parent;
 
     private final Instant now;
 
-    /** Prepares the exchange of an existing folder. If it is a link, its target is exchanged. */
-    FolderSwap(Path folder, Instant now) throws IOException {
-        this.folder = folder.toRealPath();
-        Path above = Objects.requireNonNullElse(this.folder.getParent(), this.folder);
-        boolean isMovable = deviceOf(this.folder).equals(deviceOf(above)) && Files.isWritable(above);
-        this.parent = isMovable ? above : this.folder;
+    /** Prepares the exchange of an existing directory. If it is a link, its target is exchanged. */
+    DirectorySwap(Path directory, Instant now) throws IOException {
+        this.directory = directory.toRealPath();
+        Path above = Objects.requireNonNullElse(this.directory.getParent(), this.directory);
+        boolean isMovable = deviceOf(this.directory).equals(deviceOf(above)) && Files.isWritable(above);
+        this.parent = isMovable ? above : this.directory;
         this.now = now;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
-    /** Returns the path to which the folder will be moved. */
+    /** Returns the path to which the directory will be moved. */
     Path copy() {
         return beside(COPY + TIME.format(now));
     }
 
-    /** Returns the path where the new folder must be created. */
+    /** Returns the path where the new directory must be created. */
     Path prepared() {
         return beside(".recovering");
     }
 
     Path beside(String suffix) {
-        return parent.resolve(folder.getFileName() + suffix);
+        return parent.resolve(directory.getFileName() + suffix);
     }
 
-    /** Returns the old folder that was moved aside when {@code folder} was last exchanged, if there is one. */
-    static Optional<Path> copyOf(Path folder) throws IOException {
-        return copyIn(folder.toAbsolutePath().normalize().getParent(), folder);
+    /** Returns the old directory that was moved aside when {@code directory} was last exchanged, if there is one. */
+    static Optional<Path> copyOf(Path directory) throws IOException {
+        return copyIn(directory.toAbsolutePath().normalize().getParent(), directory);
     }
 
-    private static Optional<Path> copyIn(@Nullable Path parent, Path folder) throws IOException {
+    private static Optional<Path> copyIn(@Nullable Path parent, Path directory) throws IOException {
         if (parent == null || !Files.isDirectory(parent)) {
             return Optional.empty();
         }
         try (Stream<Path> siblings = Files.list(parent)) {
-            return siblings.filter(each -> each.getFileName().toString().startsWith(folder.getFileName() + COPY))
+            return siblings.filter(each -> each.getFileName().toString().startsWith(directory.getFileName() + COPY))
                     .max(Comparator.naturalOrder());
         }
     }
 
     /** Refuses an exchange that was done before. */
     void requireFirst() throws IOException {
-        Optional<Path> before = copyIn(parent, folder);
+        Optional<Path> before = copyIn(parent, directory);
         if (before.isPresent() && Files.exists(DataLayout.raft(before.get()))) {
-            throw new RefusedForSafetyException("'" + folder + "' was recovered before: there is '" + before.get()
+            throw new RefusedForSafetyException("'" + directory + "' was recovered before: there is '" + before.get()
                     + "'. To repeat the recovery, "
-                    + (parent.equals(folder)
+                    + (parent.equals(directory)
                             ? "put the content of that copy back"
                             : "replace the directory with that copy")
                     + ". For a new recovery, move that copy away");
         }
     }
 
-    /** Exchanges the folders, or leaves the old one in its place. */
+    /** Exchanges the directories, or leaves the old one in its place. */
     void run() throws IOException {
-        if (parent.equals(folder)) {
+        if (parent.equals(directory)) {
             exchangeContent();
             return;
         }
         try {
-            Files.move(folder, copy(), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(directory, copy(), StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
             throw cannotBeMoved(FileFailure.describe(e));
         }
         try {
-            Files.move(prepared(), folder, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(prepared(), directory, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException | RuntimeException | Error e) {
-            Files.move(copy(), folder, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(copy(), directory, StandardCopyOption.ATOMIC_MOVE);
             throw e;
         }
     }
 
-    /** In this order, the folder never looks empty or complete before the end. So a node refuses to start after an interruption. */
+    /** In this order, the directory never looks empty or complete before the end. So a node refuses to start after an interruption. */
     private void exchangeContent() throws IOException {
         Files.createDirectory(copy());
         boolean isEmptied = false;
         try {
-            Files.copy(DataLayout.identity(folder), DataLayout.identity(copy()), StandardCopyOption.COPY_ATTRIBUTES);
-            moveContent(folder, copy());
+            Files.copy(DataLayout.identity(directory), DataLayout.identity(copy()), StandardCopyOption.COPY_ATTRIBUTES);
+            moveContent(directory, copy());
             isEmptied = true;
             DurableFile.sync(copy());
-            moveContent(prepared(), folder);
-            Files.move(DataLayout.identity(prepared()), DataLayout.identity(folder), StandardCopyOption.ATOMIC_MOVE);
+            moveContent(prepared(), directory);
+            Files.move(DataLayout.identity(prepared()), DataLayout.identity(directory), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             if (isEmptied) {
-                moveContent(folder, prepared());
+                moveContent(directory, prepared());
             }
-            moveContent(copy(), folder);
+            moveContent(copy(), directory);
             Files.deleteIfExists(DataLayout.identity(copy()));
             Files.delete(copy());
             throw cannotBeMoved(FileFailure.describe(e));
@@ -149,8 +149,8 @@ final class FolderSwap {
     }
 
     private RefusedForSafetyException cannotBeMoved(String why) {
-        return new RefusedForSafetyException("'" + folder + "' cannot be moved aside: " + why
-                + ". Copy it to another disk (cp -a) and recover the copy; then move the content of '" + folder
+        return new RefusedForSafetyException("'" + directory + "' cannot be moved aside: " + why
+                + ". Copy it to another disk (cp -a) and recover the copy; then move the content of '" + directory
                 + "' away, and restore the file .recovered.qgb next to the copy to it: quorumgate backup restore");
     }
 }

@@ -14,45 +14,45 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Folders made and deleted as a whole. */
-public final class Folders {
-    private Folders() {}
+/** Directories made and deleted as a whole. */
+public final class Directories {
+    private Directories() {}
 
-    public static void create(Path folder) {
+    public static void create(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Deletes a folder with all that is in it, if it exists. */
-    public static void delete(Path folder) {
+    /** Deletes a directory with all that is in it, if it exists. */
+    public static void delete(Path directory) {
         // A process that has just stopped may still create or delete a file meanwhile.
-        Waiting.until(folder + " is gone", () -> {
-            try (Stream<Path> files = Files.walk(folder)) {
+        Waiting.until(directory + " is gone", () -> {
+            try (Stream<Path> files = Files.walk(directory)) {
                 List<Path> deepestFirst =
                         files.sorted(Comparator.reverseOrder()).toList();
                 for (Path each : deepestFirst) {
                     Files.deleteIfExists(each);
                 }
             } catch (NoSuchFileException | UncheckedIOException | DirectoryNotEmptyException e) {
-                return !Files.exists(folder);
+                return !Files.exists(directory);
             }
             return true;
         });
     }
 
-    /** Unmounts the disks that an interrupted test has left in its folder, which could not be deleted otherwise. */
-    static void unmountBelow(Path folder) {
+    /** Unmounts the disks that an interrupted test has left in its directory, which could not be deleted otherwise. */
+    static void unmountBelow(Path directory) {
         Path mounts = Path.of("/proc/mounts");
-        if (!Files.exists(folder) || !Files.exists(mounts)) {
+        if (!Files.exists(directory) || !Files.exists(mounts)) {
             return;
         }
         try {
             for (String mount : Files.readAllLines(mounts)) {
                 String place = mount.split(" ", -1)[1];
-                if (place.startsWith(folder + "/")) {
+                if (place.startsWith(directory + "/")) {
                     Shell.require(List.of("umount", place));
                 }
             }
@@ -63,17 +63,17 @@ public final class Folders {
         }
     }
 
-    /** Deletes all that is in a folder, which may be where a disk is mounted. */
-    public static void empty(Path folder) throws IOException {
-        try (Stream<Path> children = Files.list(folder)) {
-            children.toList().forEach(Folders::delete);
+    /** Deletes all that is in a directory, which may be where a disk is mounted. */
+    public static void empty(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            children.toList().forEach(Directories::delete);
         }
     }
 
-    /** All files below a folder that a running node uses, without those that it deletes or renames meanwhile. */
-    public static List<Path> filesBelow(Path folder) throws IOException {
+    /** All files below a directory that a running node uses, without those that it deletes or renames meanwhile. */
+    public static List<Path> filesBelow(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 files.add(file);

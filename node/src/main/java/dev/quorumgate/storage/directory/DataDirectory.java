@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import dev.quorumgate.common.text.FileFailure;
 import java.io.Closeable;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The data folder of a node. It is locked while it is open, and marked with the identity of the node. Other classes own
+ * The data directory of a node. It is locked while it is open, and marked with the identity of the node. Other classes own
  * everything in it except the lock, the mark, the list of known members and the flags of the last start.
  */
 public final class DataDirectory implements Closeable {
@@ -46,7 +46,7 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Opens the folder, and creates it if necessary.
+     * Opens the directory, and creates it if necessary.
      *
      * @throws IOException if it is in use or not writable; the message says what to do
      */
@@ -55,7 +55,7 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Like {@link #open}, but waits while the process that uses the folder is stopping: a restart may begin before the old
+     * Like {@link #open}, but waits while the process that uses the directory is stopping: a restart may begin before the old
      * process has ended.
      *
      * @param progress called once with what it waits for
@@ -63,18 +63,18 @@ public final class DataDirectory implements Closeable {
     public static DataDirectory openAfterStop(Path path, Duration timeout, Consumer<String> progress)
             throws IOException, InterruptedException {
         long begun = System.nanoTime();
-        Optional<DataDirectory> folder = openUnlessInUse(path);
-        if (folder.isEmpty() && isHolderStopping(path)) {
+        Optional<DataDirectory> directory = openUnlessInUse(path);
+        if (directory.isEmpty() && isHolderStopping(path)) {
             progress.accept("waiting for process " + holder(path) + " to stop; it uses data directory '" + path + "'");
         }
-        while (folder.isEmpty() && isHolderStopping(path) && System.nanoTime() - begun < timeout.toNanos()) {
+        while (directory.isEmpty() && isHolderStopping(path) && System.nanoTime() - begun < timeout.toNanos()) {
             TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
-            folder = openUnlessInUse(path);
+            directory = openUnlessInUse(path);
         }
-        return folder.orElseThrow(() -> inUse(path));
+        return directory.orElseThrow(() -> inUse(path));
     }
 
-    /** Like {@link #openAfterStop}, but creates nothing: it is empty for a folder that no node has opened yet. */
+    /** Like {@link #openAfterStop}, but creates nothing: it is empty for a directory that no node has opened yet. */
     public static Optional<DataDirectory> openIfUsedBefore(Path path, Duration timeout)
             throws IOException, InterruptedException {
         return Files.exists(DataLayout.lock(path))
@@ -83,9 +83,9 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Checks that this user can create the folder or write to it, and creates nothing.
+     * Checks that this user can create the directory or write to it, and creates nothing.
      *
-     * @return the folder, or the nearest one above it that exists
+     * @return the directory, or the nearest one above it that exists
      */
     public static Path requireWritable(Path path) throws IOException {
         Path existing = path.toAbsolutePath();
@@ -128,7 +128,7 @@ public final class DataDirectory implements Closeable {
                 + "; stop it, or give this node its own --storage.path");
     }
 
-    /** As {@link #open}, but empty if the folder is in use. */
+    /** As {@link #open}, but empty if the directory is in use. */
     public static Optional<DataDirectory> openUnlessInUse(Path path) throws IOException {
         FileChannel channel = openLock(path);
         FileLock lock = null;
@@ -141,9 +141,9 @@ public final class DataDirectory implements Closeable {
             channel.close();
             return Optional.empty();
         }
-        DataDirectory folder = new DataDirectory(path, channel);
-        folder.sign("");
-        return Optional.of(folder);
+        DataDirectory directory = new DataDirectory(path, channel);
+        directory.sign("");
+        return Optional.of(directory);
     }
 
     /** Records that this process is stopping, so that the next one waits for it. */
@@ -158,17 +158,17 @@ public final class DataDirectory implements Closeable {
         lock.truncate(text.length);
     }
 
-    /** The identity of the member whose data a folder has, without taking the lock. It is empty for a folder without data. */
+    /** The identity of the member whose data a directory has, without taking the lock. It is empty for a directory without data. */
     public static Optional<Identity> identityIn(Path path) {
         Path file = DataLayout.identity(path);
         try {
             return Optional.of(NodeIdentityFile.parse(readLines(file), file)).filter(Identity::hasCluster);
         } catch (IOException | UncheckedIOException e) {
-            return Optional.empty(); // a start reports a damaged file when it opens the folder
+            return Optional.empty(); // a start reports a damaged file when it opens the directory
         }
     }
 
-    /** The id of the process that uses the folder. */
+    /** The id of the process that uses the directory. */
     public static String holder(Path path) {
         return lockText(path).replace(STOPPING, "");
     }
@@ -190,7 +190,7 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * The node that the folder belongs to; empty for a new folder.
+     * The node that the directory belongs to; empty for a new directory.
      *
      * @throws IOException if the identity file is missing although there is data, or if the log is missing
      */
@@ -212,7 +212,7 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Writes the identity file. A folder whose node takes part also gets a folder for the log. Otherwise a start that fails before Ratis creates its
+     * Writes the identity file. A directory whose node takes part also gets a directory for the log. Otherwise a start that fails before Ratis creates its
      * own would look like a lost log.
      */
     public void mark(Identity identity) throws IOException {
@@ -231,13 +231,13 @@ public final class DataDirectory implements Closeable {
         new TakeoverMarkerFile(path).cancel();
     }
 
-    /** The incarnations of the data folders by which this node knows the other members. */
+    /** The incarnations of the data directories by which this node knows the other members. */
     public Map<String, String> knownMembers() throws IOException {
         Path file = DataLayout.members(path);
         return Files.exists(file) ? readLines(file) : Map.of();
     }
 
-    /** Stores the incarnation of the data folder of another member. */
+    /** Stores the incarnation of the data directory of another member. */
     public void rememberMember(String name, String incarnation) throws IOException {
         Map<String, String> known = new TreeMap<>(knownMembers());
         if (!incarnation.equals(known.put(name, incarnation))) {
@@ -245,7 +245,7 @@ public final class DataDirectory implements Closeable {
         }
     }
 
-    /** The flags of the last start; empty if the folder is new or was last used by an older version. */
+    /** The flags of the last start; empty if the directory is new or was last used by an older version. */
     public ServeCommandLine lastStart() throws IOException {
         Path file = DataLayout.flags(path);
         return new ServeCommandLine(
@@ -285,7 +285,7 @@ public final class DataDirectory implements Closeable {
         }
     }
 
-    /** A folder with files of other programs, or without the default permissions, stays as its owner has set it up. */
+    /** A directory with files of other programs, or without the default permissions, stays as its owner has set it up. */
     private static void makePrivate(Path path) {
         try (Stream<Path> content = Files.list(path)) {
             if (Files.getPosixFilePermissions(path).equals(PosixFilePermissions.fromString("rwxr-xr-x"))
@@ -320,15 +320,15 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * The node that a data folder belongs to.
+     * The node that a data directory belongs to.
      *
      * @param node name of the node
      * @param clusterId id of its cluster; empty while a node that joins does not know it
-     * @param incarnation random id of this folder; a folder that was emptied gets another one
+     * @param incarnation random id of this directory; a directory that was emptied gets another one
      * @param initialMembers the members that the cluster was created with, in canonical form; empty for a cluster that was created with one
      *     node, and for a node that joined
-     * @param founded whether the node has taken part with this folder
-     * @param isUsed whether the term and the vote of Raft were written to this folder, which then must always have them. Older versions omit
+     * @param founded whether the node has taken part with this directory
+     * @param isUsed whether the term and the vote of Raft were written to this directory, which then must always have them. Older versions omit
      *     this line
      * @param id id of the node in Raft
      * @param previousId id of the node before it moved to another address, until it is added there
@@ -349,7 +349,7 @@ public final class DataDirectory implements Closeable {
             Optional<String> removedBecause,
             Optional<String> announced) {
 
-        /** The origin of the folder. */
+        /** The origin of the directory. */
         public enum Origin {
             /** The first start of a cluster, or of a single node. */
             FOUNDED,
@@ -385,18 +385,18 @@ public final class DataDirectory implements Closeable {
                     Optional.empty());
         }
 
-        /** The identity of a new folder. */
+        /** The identity of a new directory. */
         public static Identity fresh(String node, String clusterId, String incarnation, String initialMembers) {
             return new Identity(node, clusterId, incarnation, initialMembers, false);
         }
 
-        /** The identity of a folder that was restored from a backup. Its node creates a cluster with the other restored ones. */
+        /** The identity of a directory that was restored from a backup. Its node creates a cluster with the other restored ones. */
         public static Identity restored(String node, String clusterId, String incarnation, String initialMembers) {
             Identity fresh = fresh(node, clusterId, incarnation, initialMembers);
             return fresh.with(Origin.RESTORED, State.MEMBER, fresh.id, Optional.empty());
         }
 
-        /** The identity of an empty folder whose node joins a running cluster. */
+        /** The identity of an empty directory whose node joins a running cluster. */
         public static Identity joining(String node, String incarnation, NodeId id, String announced) {
             return new Identity(node, "", incarnation, "", false)
                     .with(Origin.JOINED, State.JOINING, id, Optional.empty())
@@ -410,7 +410,7 @@ public final class DataDirectory implements Closeable {
                     : clusterId;
         }
 
-        /** Records that the folder has the term and the vote of Raft. */
+        /** Records that the directory has the term and the vote of Raft. */
         public Identity used() {
             return copy(clusterId, founded, true, origin, state, id, previousId, removedBecause, announced);
         }
@@ -469,7 +469,7 @@ public final class DataDirectory implements Closeable {
             return origin != Origin.JOINED && !initialMembers.contains(",");
         }
 
-        /** Whether the folder is bound to a cluster. Until then, a start with other flags may use it. */
+        /** Whether the directory is bound to a cluster. Until then, a start with other flags may use it. */
         public boolean hasCluster() {
             return founded || isUsed || (isJoining() && !clusterId.isEmpty());
         }
@@ -483,7 +483,7 @@ public final class DataDirectory implements Closeable {
                     clusterId, founded, isUsed, newOrigin, newState, newId, newPreviousId, removedBecause, announced);
         }
 
-        /** The name of the node, the incarnation of the folder and the initial members never change. */
+        /** The name of the node, the incarnation of the directory and the initial members never change. */
         private Identity copy(
                 String cluster,
                 boolean hasFounded,

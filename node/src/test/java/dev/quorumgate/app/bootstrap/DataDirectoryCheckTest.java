@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a folder is used by the node that it belongs to, or not at all. Method: folders as others made them. */
-class DataFolderCheckTest {
+/** Goal: a directory is used by the node that it belongs to, or not at all. Method: directories as others made them. */
+class DataDirectoryCheckTest {
     private static final String MEMBERS = "n1=h1:9191:9192,n2=h2:9191:9192,n3=h3:9191:9192";
     private static final String OTHERS = "n1=h1:9191:9192,n2=h2:9191:9192,n4=h4:9191:9192";
 
@@ -30,89 +30,89 @@ class DataFolderCheckTest {
     @TempDir
     Path path;
 
-    private DataDirectory folder;
+    private DataDirectory directory;
 
     @BeforeEach
     void open() throws IOException {
-        folder = DataDirectory.open(path);
+        directory = DataDirectory.open(path);
     }
 
     @AfterEach
     void close() throws IOException {
-        folder.close();
+        directory.close();
     }
 
     @Test
-    void marksTheFolderOfAnAbandonedFirstStartAgain() throws Exception {
-        DataDirectory.Identity given = DataFolderCheck.of(folder, flags("n1", MEMBERS));
+    void marksTheDirectoryOfAnAbandonedFirstStartAgain() throws Exception {
+        DataDirectory.Identity given = DataDirectoryCheck.of(directory, flags("n1", MEMBERS));
 
-        DataDirectory.Identity taken = DataFolderCheck.of(folder, flags("n1", OTHERS));
+        DataDirectory.Identity taken = DataDirectoryCheck.of(directory, flags("n1", OTHERS));
 
         assertThat(taken.clusterId()).isNotEqualTo(given.clusterId());
         assertThat(taken.incarnation()).isEqualTo(given.incarnation());
     }
 
     @Test
-    void startsFromARestoredFolder() throws Exception {
-        folder.mark(restored());
+    void startsFromARestoredDirectory() throws Exception {
+        directory.mark(restored());
 
-        assertThat(DataFolderCheck.of(folder, flags("n1", MEMBERS))).isEqualTo(restored());
+        assertThat(DataDirectoryCheck.of(directory, flags("n1", MEMBERS))).isEqualTo(restored());
     }
 
     @Test
-    void refusesDifferentFlagsForARestoredFolder() throws Exception {
-        folder.mark(restored());
+    void refusesDifferentFlagsForARestoredDirectory() throws Exception {
+        directory.mark(restored());
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", OTHERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", OTHERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("start it with --cluster.initial-members=" + MEMBERS + ", or restore the backup");
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n2", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n2", MEMBERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("belongs to node 'n1' but this node was started as 'n2'");
-        assertThat(folder.identity()).contains(restored());
+        assertThat(directory.identity()).contains(restored());
     }
 
     @Test
-    void advisesToEmptyOnlyTheFolderOfASingleNode() throws Exception {
+    void advisesToEmptyOnlyTheDirectoryOfASingleNode() throws Exception {
         NodeConfig.Cluster renamed =
                 NodeConfigReader.read(List.of("--cluster.node-id=n2"), Map.of()).cluster();
-        DataFolderCheck.of(folder, NodeConfigReader.read(List.of(), Map.of()).cluster());
+        DataDirectoryCheck.of(directory, NodeConfigReader.read(List.of(), Map.of()).cluster());
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, renamed)).hasMessageContaining("or empty the directory");
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, renamed)).hasMessageContaining("or empty the directory");
 
-        folder.mark(restored());
+        directory.mark(restored());
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n2", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n2", MEMBERS)))
                 .hasMessageContaining("start it with --cluster.node-id=n1")
                 .hasMessageNotContaining("empty the directory");
     }
 
     @Test
-    void doesNotAdviseToEmptyTheFolderOfASingleNodeWhoseClusterHasGrown() throws Exception {
+    void doesNotAdviseToEmptyTheDirectoryOfASingleNodeWhoseClusterHasGrown() throws Exception {
         NodeConfig.Cluster alone =
                 NodeConfigReader.read(List.of("--cluster.node-id=n1"), Map.of()).cluster();
-        DataFolderCheck.of(folder, alone);
+        DataDirectoryCheck.of(directory, alone);
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
                 .hasMessageContaining("or empty the directory");
 
         unpackMemberOfTheFirstVersions(); // its stored configuration has three members
-        folder.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
+        directory.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
                 .hasMessageNotContaining("empty the directory");
     }
 
     /** The disk with its log may just not be mounted. */
     @Test
-    void doesNotAdviseToEmptyAUsedFolderWhoseMembersAreUnknown() throws Exception {
-        folder.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "")
+    void doesNotAdviseToEmptyAUsedDirectoryWhoseMembersAreUnknown() throws Exception {
+        directory.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "")
                 .founding()
                 .used());
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
                 .hasMessageNotContaining("empty the directory");
     }
@@ -120,34 +120,34 @@ class DataFolderCheckTest {
     /** Raft's leader never forgets the address of an id. */
     @Test
     void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
-        DataDirectory.Identity mistaken = DataFolderCheck.of(folder, joining("wrong:9191"));
+        DataDirectory.Identity mistaken = DataDirectoryCheck.of(directory, joining("wrong:9191"));
 
-        DataDirectory.Identity corrected = DataFolderCheck.of(folder, joining("h4:9191"));
+        DataDirectory.Identity corrected = DataDirectoryCheck.of(directory, joining("h4:9191"));
 
         assertThat(corrected.id()).isNotEqualTo(mistaken.id());
         assertThat(corrected.previousId()).isEmpty();
-        assertThat(DataFolderCheck.of(folder, joining("h4:9191"))).isEqualTo(corrected);
+        assertThat(DataDirectoryCheck.of(directory, joining("h4:9191"))).isEqualTo(corrected);
     }
 
     @Test
-    void opensADataFolderOfTheFirstVersions() throws Exception {
+    void opensADataDirectoryOfTheFirstVersions() throws Exception {
         unpackMemberOfTheFirstVersions();
 
-        DataDirectory.Identity known = DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS));
+        DataDirectory.Identity known = DataDirectoryCheck.of(directory, flags("n1", RECORDED_MEMBERS));
 
         assertThat(known.clusterId()).isEqualTo(RECORDED_CLUSTER);
         assertThat(known.founded()).isTrue();
         assertThat(known.isUsed()).isFalse();
     }
 
-    /** The folder says nothing of its use, but each start has left a folder 'live'. */
+    /** The directory says nothing of its use, but each start has left a directory 'live'. */
     @ParameterizedTest
     @ValueSource(strings = {"", "/current", "/current/raft-meta"})
-    void refusesADataFolderOfTheFirstVersionsWithoutItsVote(String deleted) throws Exception {
+    void refusesADataDirectoryOfTheFirstVersionsWithoutItsVote(String deleted) throws Exception {
         unpackMemberOfTheFirstVersions();
         WorkingCopy.delete(path.resolve("raft/" + RECORDED_CLUSTER + deleted));
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", RECORDED_MEMBERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(
                         "data directory '" + path + "' of node 'n1' has been used before, but lacks 'raft/b8e19e6e")
@@ -158,17 +158,17 @@ class DataFolderCheckTest {
     @Test
     void restartsAfterAFirstStartThatFailedBeforeRaft() throws Exception {
         NodeConfig.Cluster alone = NodeConfigReader.read(List.of(), Map.of()).cluster();
-        DataDirectory.Identity first = DataFolderCheck.of(folder, alone);
+        DataDirectory.Identity first = DataDirectoryCheck.of(directory, alone);
 
-        assertThat(DataFolderCheck.of(folder, alone)).isEqualTo(first);
+        assertThat(DataDirectoryCheck.of(directory, alone)).isEqualTo(first);
     }
 
     @Test
-    void refusesTheUsedFolderOfASingleNodeWithoutItsLog() throws Exception {
+    void refusesTheUsedDirectoryOfASingleNodeWithoutItsLog() throws Exception {
         NodeConfig.Cluster alone = NodeConfigReader.read(List.of(), Map.of()).cluster();
-        folder.mark(DataFolderCheck.of(folder, alone).used());
+        directory.mark(DataDirectoryCheck.of(directory, alone).used());
 
-        assertThatThrownBy(() -> DataFolderCheck.of(folder, alone))
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, alone))
                 .hasMessageContaining("has been used before, but lacks 'raft/")
                 .hasMessageContaining("restore a backup to an empty directory (quorumgate backup restore)");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a node whose data folder lost a part, or is an old one, does not cost the cluster an acknowledged push.
+ * Goal: a node whose data directory lost a part, or is an old one, does not cost the cluster an acknowledged push.
  *
- * <p>Method: parts of real folders are moved away between a stop and a start, and folders are exchanged.
+ * <p>Method: parts of real directories are moved away between a stop and a start, and directories are exchanged.
  */
 @ClusterTest
-class WrongFolderTest {
+class WrongDirectoryTest {
     private static final int CANNOT_START = 1;
     private static final int GROUPS = 5;
 
@@ -49,16 +49,16 @@ class WrongFolderTest {
 
     @Tag("long")
     @Test
-    void theFolderOfAnEarlierClusterDoesNotReplaceTheDataOfTheNewOne(TestRun run) throws Exception {
+    void theDirectoryOfAnEarlierClusterDoesNotReplaceTheDataOfTheNewOne(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         for (int i = 0; i < 4 * GROUPS; i++) {
             push(cluster.node("n1"), "old" + i); // a longer log than the new cluster will have
         }
         stop(cluster.all());
-        Path old = run.folder("old").resolve("n1");
+        Path old = run.directory("old").resolve("n1");
         Files.move(cluster.node("n1").storage(), old);
         for (ClusterNode node : cluster.all()) {
-            Folders.delete(node.storage());
+            Directories.delete(node.storage());
         }
         cluster.startAll();
         cluster.awaitAllReady();
@@ -68,7 +68,7 @@ class WrongFolderTest {
         ClusterNode first = cluster.node("n1");
         ClusterNode second = cluster.node("n2");
         stop(List.of(first, cluster.node("n3")));
-        Path right = run.folder("right").resolve("n1");
+        Path right = run.directory("right").resolve("n1");
         Files.move(first.storage(), right);
         Files.move(old, first.storage());
 
@@ -80,7 +80,7 @@ class WrongFolderTest {
                 "Put back the data directory that 'n1' last used",
                 "quorumgate member replace n1");
 
-        // When no other member runs, the old folder may start; its cluster has another id.
+        // When no other member runs, the old directory may start; its cluster has another id.
         stop(List.of(second));
         first.start();
         cluster.node("n3").start();
@@ -111,8 +111,8 @@ class WrongFolderTest {
         }
     }
 
-    private static List<Path> list(Path folder, String prefix) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> list(Path directory, String prefix) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix))
                     .filter(file -> !file.toString().endsWith(".conf"))
                     .toList();

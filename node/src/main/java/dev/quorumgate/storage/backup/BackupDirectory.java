@@ -1,7 +1,7 @@
 package dev.quorumgate.storage.backup;
 
 import dev.quorumgate.common.text.Sha256;
-import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -27,14 +27,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The scheduled backups of one data folder, in a folder that others may share. Files of other owners are never changed. The id of the
+ * The scheduled backups of one data directory, in a directory that others may share. Files of other owners are never changed. The id of the
  * cluster would not do as the owner: a cluster that is created again from the same member list has the same id. For one thread.
  */
-public final class BackupFolder {
+public final class BackupDirectory {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private final Path folder;
+    private final Path directory;
     private final String owner;
     private final Pattern names;
 
@@ -46,21 +46,21 @@ public final class BackupFolder {
      */
     public record Entry(Path file, Instant taken, long number, boolean isEmpty) {}
 
-    /** @param dataFolderId differs for each data folder */
-    public BackupFolder(Path folder, String node, String dataFolderId) {
-        this.folder = folder;
+    /** @param dataDirectoryId differs for each data directory */
+    public BackupDirectory(Path directory, String node, String dataDirectoryId) {
+        this.directory = directory;
         this.owner =
-                node + "-" + HexFormat.of().formatHex(Sha256.of(dataFolderId.getBytes(StandardCharsets.UTF_8)), 0, 4);
+                node + "-" + HexFormat.of().formatHex(Sha256.of(dataDirectoryId.getBytes(StandardCharsets.UTF_8)), 0, 4);
         this.names = Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
     }
 
     /** Returns the backups of this owner, the newest one first. */
     public List<Entry> list() throws IOException {
         List<Entry> entries = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             files.forEach(file -> entryOf(file).ifPresent(entries::add));
         } catch (DirectoryIteratorException e) {
-            throw new IOException("cannot list '" + folder + "': " + e.getMessage(), e);
+            throw new IOException("cannot list '" + directory + "': " + e.getMessage(), e);
         }
         entries.sort(Comparator.comparingLong(Entry::number).reversed());
         return entries;
@@ -83,7 +83,7 @@ public final class BackupFolder {
 
     /** Returns the file for a backup that is being written. Its name is constant, so crashes leave at most one behind. */
     public Path partial() {
-        return folder.resolve("." + owner + ".part");
+        return directory.resolve("." + owner + ".part");
     }
 
     /** Creates the {@link #partial} file. Only its owner can read it, because the output of jobs can contain secrets. */
@@ -99,9 +99,9 @@ public final class BackupFolder {
     public Path publish(Instant taken, boolean isEmpty) throws IOException {
         long number = list().stream().mapToLong(Entry::number).max().orElse(0) + 1;
         Path file =
-                folder.resolve(TIME.format(taken) + "-" + owner + "-" + number + (isEmpty ? "-empty" : "") + ".qgb");
+                directory.resolve(TIME.format(taken) + "-" + owner + "-" + number + (isEmpty ? "-empty" : "") + ".qgb");
         Files.move(partial(), file, StandardCopyOption.ATOMIC_MOVE);
-        DurableFile.sync(folder);
+        DurableFile.sync(directory);
         return file;
     }
 

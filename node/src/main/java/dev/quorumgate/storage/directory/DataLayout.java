@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The layout of the data folder, which the methods call {@code storage}. The files inside a folder belong to its users. */
+/** The layout of the data directory, which the methods call {@code storage}. The files inside a directory belong to its users. */
 public final class DataLayout {
     /** What to do about an unusable snapshot. */
     public static final String SNAPSHOT_REMEDY =
@@ -29,29 +29,29 @@ public final class DataLayout {
     private static final String REMOVED = "removed";
     private static final String RESTORING = "restoring";
 
-    /** The names that a folder may contain if no other program uses it. */
+    /** The names that a directory may contain if no other program uses it. */
     static final Set<String> OWN_ENTRIES =
             Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
 
     private DataLayout() {}
 
-    /** The files and folders with the data of a node, except its identity. The log is the first. */
+    /** The files and directories with the data of a node, except its identity. The log is the first. */
     public static List<Path> content(Path storage) {
         return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, LIVE, PINS, REMOVED)
                 .map(storage::resolve)
                 .toList();
     }
 
-    /** Whether a node has used the folder. A log counts too, so that a lost identity file is reported and not overlooked. */
+    /** Whether a node has used the directory. A log counts too, so that a lost identity file is reported and not overlooked. */
     public static boolean belongsToANode(Path storage) {
         try {
             return Files.exists(identity(storage)) || (Files.exists(raft(storage)) && !isLogEmpty(storage));
         } catch (IOException e) {
-            return true; // a start reports the cause when it opens the folder
+            return true; // a start reports the cause when it opens the directory
         }
     }
 
-    /** The folder of the log may exist without one, because it has its own disk, or after a crash in the first start. */
+    /** The directory of the log may exist without one, because it has its own disk, or after a crash in the first start. */
     static boolean isLogEmpty(Path storage) throws IOException {
         if (Files.isSymbolicLink(raft(storage)) && Files.notExists(raft(storage))) {
             throw new IOException(
@@ -62,13 +62,13 @@ public final class DataLayout {
                 && namesIn(raft(storage), Set.of(OF_A_NEW_DISK, RESTORING)).isEmpty();
     }
 
-    /** The sorted names in an existing folder that are data of a node, or files of others. */
+    /** The sorted names in an existing directory that are data of a node, or files of others. */
     public static List<String> namesWithData(Path storage) throws IOException {
         return namesIn(storage, isLogEmpty(storage) ? Set.of(LOCK, OF_A_NEW_DISK, RAFT) : Set.of(LOCK, OF_A_NEW_DISK));
     }
 
-    private static List<String> namesIn(Path folder, Set<String> except) throws IOException {
-        try (Stream<Path> content = Files.list(folder)) {
+    private static List<String> namesIn(Path directory, Set<String> except) throws IOException {
+        try (Stream<Path> content = Files.list(directory)) {
             return content.map(each -> String.valueOf(each.getFileName()))
                     .filter(name -> !except.contains(name))
                     .sorted()
@@ -96,12 +96,12 @@ public final class DataLayout {
         return storage.resolve(LOCK);
     }
 
-    /** The file that says which node and cluster the folder belongs to. */
+    /** The file that says which node and cluster the directory belongs to. */
     public static Path identity(Path storage) {
         return storage.resolve(IDENTITY);
     }
 
-    /** The file with the data folders by which the node knows the other members. */
+    /** The file with the data directories by which the node knows the other members. */
     static Path members(Path storage) {
         return storage.resolve(MEMBERS);
     }
@@ -111,22 +111,22 @@ public final class DataLayout {
         return storage.resolve(FLAGS);
     }
 
-    /** The folder of Ratis, with the log, the vote, the configuration and the snapshots. */
+    /** The directory of Ratis, with the log, the vote, the configuration and the snapshots. */
     public static Path raft(Path storage) {
         return storage.resolve(RAFT);
     }
 
-    /** The folder of Ratis for one cluster, which it calls a group. */
+    /** The directory of Ratis for one cluster, which it calls a group. */
     public static Path group(Path storage, String clusterId) {
         return raft(storage).resolve(clusterId);
     }
 
-    /** The folder of a Raft group with all its snapshots. */
+    /** The directory of a Raft group with all its snapshots. */
     public static Path snapshots(Path group) {
         return group.resolve("sm");
     }
 
-    /** The folder of a Raft group in which Ratis keeps the log and the configuration. */
+    /** The directory of a Raft group in which Ratis keeps the log and the configuration. */
     public static Path current(Path group) {
         return group.resolve("current");
     }

@@ -16,82 +16,82 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a node never starts without its vote or its log, and always starts when neither can be there yet. */
-class RaftFolderTest {
+class RaftDirectoryTest {
     private static final String CLUSTER = "b8e19e6e-b9e4-3e20-95e8-20afa943816e";
 
     @TempDir
     Path storage;
 
-    private RaftFolder folder;
+    private RaftDirectory directory;
 
     @BeforeEach
     void open() {
-        folder = RaftFolder.of(storage, CLUSTER);
+        directory = RaftDirectory.of(storage, CLUSTER);
     }
 
     @Test
     void isCompleteBeforeRatisHasRun() throws IOException {
-        folder.prepare();
+        directory.prepare();
 
-        assertThat(folder.missing(true)).isEmpty();
+        assertThat(directory.missing(true)).isEmpty();
         assertThat(OfflineRaftStorage.in(storage, CLUSTER).term()).hasValue(0);
     }
 
     @Test
     void canBePreparedAgainAfterACrash() throws IOException {
-        folder.prepare();
+        directory.prepare();
         Files.delete(group().resolve("current/raft-meta"));
 
-        folder.prepare();
+        directory.prepare();
 
-        assertThat(folder.missing(true)).isEmpty();
+        assertThat(directory.missing(true)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "current", "current/raft-meta"})
     void detectsAMissingVoteFile(String deleted) throws IOException {
-        folder.prepare();
+        directory.prepare();
         WorkingCopy.delete(group().resolve(deleted));
 
-        assertThat(folder.missing(true)).isPresent();
-        assertThat(folder.missing(false)).isPresent();
+        assertThat(directory.missing(true)).isPresent();
+        assertThat(directory.missing(false)).isPresent();
     }
 
     @Test
     void detectsADamagedVoteFile() throws IOException {
-        folder.prepare();
+        directory.prepare();
         Files.writeString(group().resolve("current/raft-meta"), "term=");
 
-        assertThat(folder.missing(true))
+        assertThat(directory.missing(true))
                 .contains("'raft/" + CLUSTER + "/current/raft-meta' with the term and the vote");
     }
 
     @Test
     void detectsAMissingLog() throws IOException {
-        folder.prepare();
+        directory.prepare();
         new AppliedIndexFile(group()).entryApplied(1);
 
-        assertThat(folder.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' with the log");
+        assertThat(directory.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' with the log");
     }
 
     /** Ratis deletes the log when a snapshot of the leader goes further. */
     @Test
     void allowsAnEmptyLogAfterASnapshotFromTheLeader() throws IOException {
-        folder.prepare();
+        directory.prepare();
         new AppliedIndexFile(group()).entryApplied(1);
         Path snapshot = Files.createDirectories(group().resolve("sm/snapshot.1_20"));
         Files.createFile(snapshot.resolve("CURRENT"));
-        assertThat(folder.missing(true)).isPresent();
+        assertThat(directory.missing(true)).isPresent();
 
         Files.createFile(snapshot.resolve("CURRENT.md5"));
 
-        assertThat(folder.missing(true)).isEmpty();
+        assertThat(directory.missing(true)).isEmpty();
     }
 
     /** The configuration comes with the first part of a snapshot. */
     @Test
     void allowsAnInterruptedFirstSnapshot() throws IOException {
-        folder.prepare();
+        directory.prepare();
         Path snapshots = Files.createDirectories(group().resolve("sm"));
         RaftStorageInitializer.writeConfiguration(
                 group().resolve("current/raft-meta.conf"),
@@ -99,10 +99,10 @@ class RaftFolderTest {
                 1,
                 20);
 
-        assertThat(folder.missing(true)).isEmpty();
+        assertThat(directory.missing(true)).isEmpty();
 
         Files.delete(snapshots);
-        assertThat(folder.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' and the snapshots");
+        assertThat(directory.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' and the snapshots");
     }
 
     private Path group() {

@@ -1,6 +1,6 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
-import dev.quorumgate.storage.folder.DataDirectory.Identity;
+import dev.quorumgate.storage.directory.DataDirectory.Identity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the identity file of a data folder. Format 1 can only describe members that a cluster was created with. It is still
+ * Reads and writes the identity file of a data directory. Format 1 can only describe members that a cluster was created with. It is still
  * written for these, so that the version before can read it.
  */
 final class NodeIdentityFile {

@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
@@ -19,13 +19,13 @@ public final class BootstrapIds {
     }
 
     /**
-     * The id of a new cluster. It depends on the data folder of each member, so a folder from an earlier cluster of the same members cannot
+     * The id of a new cluster. It depends on the data directory of each member, so a directory from an earlier cluster of the same members cannot
      * take part.
      *
-     * @param folders incarnation of the data folder of each member, by its name
+     * @param directories incarnation of the data directory of each member, by its name
      */
-    public static String ofFolders(String members, SortedMap<String, String> folders) {
-        return uuid("quorumgate cluster of " + members + " with folders " + folders);
+    public static String ofDirectories(String members, SortedMap<String, String> directories) {
+        return uuid("quorumgate cluster of " + members + " with folders " + directories);
     }
 
     private static String uuid(String name) {

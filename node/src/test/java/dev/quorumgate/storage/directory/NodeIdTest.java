@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,7 +18,7 @@ class NodeIdTest {
     }
 
     @Test
-    void isNewForEachDataFolder() {
+    void isNewForEachDataDirectory() {
         SecureRandom random = new SecureRandom();
 
         NodeId one = NodeId.random("n2", random);

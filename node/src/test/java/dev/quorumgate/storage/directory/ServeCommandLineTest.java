@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.raft.logfile;
 
-import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
+import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.cluster.raft.workaround.VoteFileRepair;
-import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,18 +11,18 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Ratis's part of the data folder of a stopped node. Ratis creates missing files again. A member without its vote could then
+ * Ratis's part of the data directory of a stopped node. Ratis creates missing files again. A member without its vote could then
  * vote a second time in the same term, and one without its log could let others drop acknowledged entries. So the term and
  * the vote are written before Ratis starts for the first time, and must exist at each later start.
  */
-public final class RaftFolder {
+public final class RaftDirectory {
     private final Path storage;
     private final String clusterId;
     private final Path group;
     private final OfflineRaftStorage content;
     private final AppliedIndexFile applied;
 
-    private RaftFolder(Path storage, String clusterId) {
+    private RaftDirectory(Path storage, String clusterId) {
         this.storage = storage;
         this.clusterId = clusterId;
         this.group = DataLayout.group(storage, clusterId);
@@ -31,15 +31,15 @@ public final class RaftFolder {
     }
 
     /**
-     * Ratis's part of the data folder {@code storage}; it may not exist yet.
+     * Ratis's part of the data directory {@code storage}; it may not exist yet.
      *
-     * @param clusterId of the cluster that the data folder belongs to
+     * @param clusterId of the cluster that the data directory belongs to
      */
-    public static RaftFolder of(Path storage, String clusterId) {
-        return new RaftFolder(storage, clusterId);
+    public static RaftDirectory of(Path storage, String clusterId) {
+        return new RaftDirectory(storage, clusterId);
     }
 
-    /** Whether a node has run with the data folder. For folders of earlier versions, which do not record that. */
+    /** Whether a node has run with the data directory. For directories of earlier versions, which do not record that. */
     public boolean showsUse() throws IOException {
         return Files.exists(DataLayout.live(storage))
                 || content.hasLog()
@@ -47,7 +47,7 @@ public final class RaftFolder {
     }
 
     /**
-     * The missing part of a used folder, worded to follow "lacks".
+     * The missing part of a used directory, worded to follow "lacks".
      *
      * @param isMarked whether the version that used it records when the log may be empty
      */
@@ -63,7 +63,7 @@ public final class RaftFolder {
         if (content.hasLog()) {
             return Optional.empty(); // whether it continues after the snapshot is checked once Ratis has read it
         }
-        List<SnapshotFolder> snapshots = content.snapshots();
+        List<SnapshotDirectory> snapshots = content.snapshots();
         if (snapshots.isEmpty() && hasConfiguration() && !isReceivingItsFirstSnapshot()) {
             return Optional.of(log + " and the snapshots");
         }
@@ -79,14 +79,14 @@ public final class RaftFolder {
     }
 
     /**
-     * Ratis stores the configuration with the first part of a snapshot, long before the last part. The folder of all
-     * snapshots is missing only while Ratis replaces it with a received one; then the data is in a folder beside it.
+     * Ratis stores the configuration with the first part of a snapshot, long before the last part. The directory of all
+     * snapshots is missing only while Ratis replaces it with a received one; then the data is in a directory beside it.
      */
     private boolean isReceivingItsFirstSnapshot() {
         return applied.allowsEmptyLog() && Files.isDirectory(DataLayout.snapshots(group));
     }
 
-    /** Prepares the folder for the first start of this version. When it returns, the term and the vote are on disk. */
+    /** Prepares the directory for the first start of this version. When it returns, the term and the vote are on disk. */
     public void prepare() throws IOException {
         if (content.term().isEmpty() && !(VoteFileRepair.isIn(group) && showsUse())) {
             RaftStorageInitializer.writeEmpty(storage, UUID.fromString(clusterId));

@@ -3,13 +3,13 @@ package dev.quorumgate.app.bootstrap;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RejoinInstructions;
-import dev.quorumgate.cluster.raft.logfile.RaftFolder;
+import dev.quorumgate.cluster.raft.logfile.RaftDirectory;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.storage.folder.DataDirectory;
-import dev.quorumgate.storage.folder.BootstrapIds;
-import dev.quorumgate.storage.folder.NodeId;
-import dev.quorumgate.storage.folder.ServeCommandLine;
+import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.BootstrapIds;
+import dev.quorumgate.storage.directory.NodeId;
+import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -17,46 +17,46 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks that a data folder and the flags are for the same node, and marks a new folder. */
-public final class DataFolderCheck {
-    private static final Logger logger = LoggerFactory.getLogger(DataFolderCheck.class);
+/** Checks that a data directory and the flags are for the same node, and marks a new directory. */
+public final class DataDirectoryCheck {
+    private static final Logger logger = LoggerFactory.getLogger(DataDirectoryCheck.class);
 
     private static final String ALONE = "";
 
-    private DataFolderCheck() {}
+    private DataDirectoryCheck() {}
 
     /**
-     * Returns the identity of the folder, and writes it if it is new.
+     * Returns the identity of the directory, and writes it if it is new.
      *
      * @throws IOException if it belongs to another node; the message names it
      * @throws MemberRemovedException if its node was removed
      */
-    public static DataDirectory.Identity of(DataDirectory folder, NodeConfig.Cluster flags) throws IOException {
-        DataDirectory.Identity identity = dryRun(folder, flags);
-        if (!folder.identity().equals(Optional.of(identity))) {
-            folder.mark(identity);
+    public static DataDirectory.Identity of(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
+        DataDirectory.Identity identity = dryRun(directory, flags);
+        if (!directory.identity().equals(Optional.of(identity))) {
+            directory.mark(identity);
         }
         return identity;
     }
 
     /** Like {@link #of}, but writes nothing. */
-    public static DataDirectory.Identity dryRun(DataDirectory folder, NodeConfig.Cluster flags) throws IOException {
-        Optional<DataDirectory.Identity> known = folder.identity();
+    public static DataDirectory.Identity dryRun(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
+        Optional<DataDirectory.Identity> known = directory.identity();
         if (known.isPresent() && known.get().state() == DataDirectory.Identity.State.REMOVED) {
             throw new MemberRemovedException(known.get().removedBecause().orElse("this node was removed from its cluster"));
         }
         if (known.isEmpty() || isUnused(known.get(), flags)) {
-            // the folder keeps its incarnation, because other members may know it from an abandoned first start
+            // the directory keeps its incarnation, because other members may know it from an abandoned first start
             String incarnation = known.map(DataDirectory.Identity::incarnation)
                     .orElseGet(() -> UUID.randomUUID().toString());
             return fresh(flags, incarnation);
         }
-        check(folder, known.get(), flags);
-        requireVoteAndLog(folder, known.get());
-        return moved(folder, known.get(), flags);
+        check(directory, known.get(), flags);
+        requireVoteAndLog(directory, known.get());
+        return moved(directory, known.get(), flags);
     }
 
-    /** Whether the folder was marked by an abandoned first start with other flags; a restored folder has data. */
+    /** Whether the directory was marked by an abandoned first start with other flags; a restored directory has data. */
     private static boolean isUnused(DataDirectory.Identity known, NodeConfig.Cluster flags) {
         if (known.origin() == DataDirectory.Identity.Origin.JOINED) {
             return known.clusterId().isEmpty()
@@ -81,34 +81,34 @@ public final class DataFolderCheck {
         return flags.isAlone() ? fresh.founding() : fresh;
     }
 
-    private static void check(DataDirectory folder, DataDirectory.Identity known, NodeConfig.Cluster flags)
+    private static void check(DataDirectory directory, DataDirectory.Identity known, NodeConfig.Cluster flags)
             throws IOException {
-        String owner = "data directory '" + folder.path() + "' belongs to node '" + known.node() + "' ";
+        String owner = "data directory '" + directory.path() + "' belongs to node '" + known.node() + "' ";
         boolean isFounder = known.id().suffix().isEmpty();
         boolean beganAlone = known.initialMembers().equals(ALONE);
         // This comes before the name, which follows from the list.
         if (isFounder && beganAlone && flags.join().isEmpty() && !flags.isAlone()) {
             throw new IOException(owner + "of a single-node cluster, not of '" + listed(flags)
                     + "'; start it without --cluster.initial-members, or give it another --storage.path"
-                    + adviceToEmpty(folder, known) + lastStart(folder));
+                    + adviceToEmpty(directory, known) + lastStart(directory));
         }
         if (!known.node().equals(flags.self().name())) {
             throw new IOException(owner + "but this node was started as '"
                     + flags.self().name() + "'; start it with --cluster.node-id=" + known.node()
                     + ", or give it its own --storage.path"
-                    + adviceToEmpty(folder, known)
-                    + lastStart(folder));
+                    + adviceToEmpty(directory, known)
+                    + lastStart(directory));
         }
         if (known.isJoining() && flags.join().isEmpty()) {
             throw new IOException(owner + "which is waiting to be added to cluster " + known.clusterId()
-                    + "; start it with --cluster.join, or give it an empty --storage.path" + lastStart(folder));
+                    + "; start it with --cluster.join, or give it an empty --storage.path" + lastStart(directory));
         }
         if (!flags.join().isEmpty() || !isFounder) {
             return; // its log has the members
         }
         if (!beganAlone && flags.isAlone()) {
             throw new IOException(owner + "of a cluster; start it with --cluster.initial-members="
-                    + known.initialMembers() + lastStart(folder));
+                    + known.initialMembers() + lastStart(directory));
         }
         if (!known.initialMembers().equals(listed(flags))) {
             if (!known.founded()) {
@@ -124,30 +124,30 @@ public final class DataFolderCheck {
         }
     }
 
-    /** The folder of a member may have the last copy of a push, so the error must not suggest emptying it. */
-    private static String adviceToEmpty(DataDirectory folder, DataDirectory.Identity known) throws IOException {
+    /** The directory of a member may have the last copy of a push, so the error must not suggest emptying it. */
+    private static String adviceToEmpty(DataDirectory directory, DataDirectory.Identity known) throws IOException {
         boolean isSingleNode = known.beganAlone()
-                && StoredConfiguration.read(folder.path(), known.clusterId())
+                && StoredConfiguration.read(directory.path(), known.clusterId())
                         .map(members -> members.all().size() == 1)
                         .orElse(!known.isUsed());
         return isSingleNode ? ", or empty the directory if you do not need its data" : "";
     }
 
-    private static String lastStart(DataDirectory folder) throws IOException {
-        ServeCommandLine last = folder.lastStart();
+    private static String lastStart(DataDirectory directory) throws IOException {
+        ServeCommandLine last = directory.lastStart();
         return last.flags().isEmpty() ? "" : ". It was last started by: " + last;
     }
 
     /** Ratis would create the missing files again, and the node would vote twice or start without its data. */
-    private static void requireVoteAndLog(DataDirectory folder, DataDirectory.Identity known) throws IOException {
-        RaftFolder raft = RaftFolder.of(folder.path(), known.clusterId());
+    private static void requireVoteAndLog(DataDirectory directory, DataDirectory.Identity known) throws IOException {
+        RaftDirectory raft = RaftDirectory.of(directory.path(), known.clusterId());
         if (!known.isUsed() && !(known.founded() && raft.showsUse())) {
             return;
         }
         Optional<String> missing = raft.missing(known.isUsed());
         if (missing.isPresent()) {
             String replacing = "replace this member: " + RejoinInstructions.steps(known.node());
-            throw new IOException("data directory '" + folder.path() + "' of node '" + known.node()
+            throw new IOException("data directory '" + directory.path() + "' of node '" + known.node()
                     + "' has been used before, but lacks " + missing.get()
                     + ". If it was moved away, put it back. If it is lost"
                     + (known.beganAlone()
@@ -159,9 +159,9 @@ public final class DataFolderCheck {
     }
 
     /** A member that has moved needs another id, because Raft never forgets the address of an id. */
-    private static DataDirectory.Identity moved(DataDirectory folder, DataDirectory.Identity known, NodeConfig.Cluster flags)
+    private static DataDirectory.Identity moved(DataDirectory directory, DataDirectory.Identity known, NodeConfig.Cluster flags)
             throws IOException {
-        Optional<ClusterConfiguration> members = StoredConfiguration.read(folder.path(), known.clusterId());
+        Optional<ClusterConfiguration> members = StoredConfiguration.read(directory.path(), known.clusterId());
         Optional<Member> before = members.flatMap(all -> all.all().stream()
                 .filter(member -> member.id().equals(known.id()))
                 .findFirst());

@@ -15,19 +15,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The folder of a node or operator, below that of the authority. A new certificate keeps the key, so a running node can
+ * The directory of a node or operator, below that of the authority. A new certificate keeps the key, so a running node can
  * use every mix of old and new files while they are copied.
  */
-record SubjectFolder(String name, Path path) {
-    static SubjectFolder in(Path parent, String name) {
-        return new SubjectFolder(name, parent.resolve(name));
+record SubjectDirectory(String name, Path path) {
+    static SubjectDirectory in(Path parent, String name) {
+        return new SubjectDirectory(name, parent.resolve(name));
     }
 
-    static List<SubjectFolder> allIn(Path parent) throws IOException {
+    static List<SubjectDirectory> allIn(Path parent) throws IOException {
         try (Stream<Path> entries = Files.list(parent)) {
             return entries.sorted()
                     .map(each -> in(parent, String.valueOf(each.getFileName())))
-                    .filter(SubjectFolder::hasCertificate)
+                    .filter(SubjectDirectory::hasCertificate)
                     .toList();
         }
     }

@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The id of a node in Raft, such as {@code n2} or {@code n2~3f9a1c2b}. Users see only the name.
  *
- * <p>An id belongs to one data folder and one address. A node that came back under its old id with an empty folder would have
+ * <p>An id belongs to one data directory and one address. A node that came back under its old id with an empty directory would have
  * forgotten its vote, and Raft never forgets the address of an id. So a node that joins a running cluster, or moves to another
  * address, gets a new random suffix.
  *

@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -24,10 +24,10 @@ public final class DurableFile {
         sync(file.resolveSibling("."));
     }
 
-    /** Writes a folder and everything below it through to the disk. */
-    public static void syncAll(Path folder) throws IOException {
+    /** Writes a directory and everything below it through to the disk. */
+    public static void syncAll(Path directory) throws IOException {
         List<Path> all;
-        try (Stream<Path> found = Files.walk(folder)) {
+        try (Stream<Path> found = Files.walk(directory)) {
             all = found.toList();
         }
         for (Path each : all) {
@@ -35,9 +35,9 @@ public final class DurableFile {
         }
     }
 
-    /** Writes the content of a file, or the names in a folder, through to the disk. */
-    public static void sync(Path fileOrFolder) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrFolder)) {
+    /** Writes the content of a file, or the names in a directory, through to the disk. */
+    public static void sync(Path fileOrDirectory) throws IOException {
+        try (FileChannel channel = FileChannel.open(fileOrDirectory)) {
             channel.force(true);
         }
     }

@@ -17,28 +17,28 @@ import org.apache.ratis.server.protocol.TermIndex;
  *
  * @param at the last log entry that it contains
  */
-public record SnapshotFolder(Path path, LogPosition at) {
+public record SnapshotDirectory(Path path, LogPosition at) {
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
     private static final String DIGEST_SUFFIX = ".md5";
 
-    /** Returns the place of a snapshot in the folder of all snapshots. */
-    public static SnapshotFolder of(Path all, long term, long index) {
-        return new SnapshotFolder(all.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
+    /** Returns the place of a snapshot in the directory of all snapshots. */
+    public static SnapshotDirectory of(Path all, long term, long index) {
+        return new SnapshotDirectory(all.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
     }
 
-    /** Returns the snapshots in a folder, the newest first. */
-    public static List<SnapshotFolder> in(Path all) throws IOException {
+    /** Returns the snapshots in a directory, the newest first. */
+    public static List<SnapshotDirectory> in(Path all) throws IOException {
         try (Stream<Path> files = Files.list(all)) {
             return files.flatMap(file -> parse(file).stream())
-                    .sorted(Comparator.comparing(SnapshotFolder::termIndex).reversed())
+                    .sorted(Comparator.comparing(SnapshotDirectory::termIndex).reversed())
                     .toList();
         }
     }
 
-    private static Optional<SnapshotFolder> parse(Path path) {
+    private static Optional<SnapshotDirectory> parse(Path path) {
         Matcher name = NAME.matcher(path.getFileName().toString());
         return name.matches()
-                ? Optional.of(new SnapshotFolder(
+                ? Optional.of(new SnapshotDirectory(
                         path, new LogPosition(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)))))
                 : Optional.empty();
     }
@@ -57,7 +57,7 @@ public record SnapshotFolder(Path path, LogPosition at) {
     /** Whether it came from the leader: Ratis leaves a digest next to each file that it receives. */
     public boolean isReceived() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
-            return files.anyMatch(SnapshotFolder::isDigest);
+            return files.anyMatch(SnapshotDirectory::isDigest);
         }
     }
 

@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.storage.folder.DataDirectory;
+import dev.quorumgate.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,20 +12,20 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The content of a data folder.
+ * The content of a data directory.
  *
- * @param folder its path
+ * @param directory its path
  * @param identity the node and cluster to which it belongs
  * @param term last term of its node; empty if it is unknown
  * @param snapshotIndex index of the newest snapshot
  * @param last last readable entry of the log
- * @param configuration the members, according to this folder
+ * @param configuration the members, according to this directory
  * @param contents the data that would be stored if all entries were committed
  * @param damage a sentence for each thing that is damaged or missing
  * @param faults what {@code contents} lacks because it cannot be applied
  */
-public record FolderSummary(
-        Path folder,
+public record DirectorySummary(
+        Path directory,
         DataDirectory.Identity identity,
         OptionalLong term,
         OptionalLong snapshotIndex,
@@ -34,7 +34,7 @@ public record FolderSummary(
         Contents contents,
         List<String> damage,
         ApplyFaults faults) {
-    public FolderSummary {
+    public DirectorySummary {
         damage = List.copyOf(damage);
     }
 
@@ -57,9 +57,9 @@ public record FolderSummary(
         }
     }
 
-    /** Reads a folder that no process uses. */
-    static FolderSummary of(Path folder, DataDirectory.Identity identity) throws IOException {
-        OfflineRaftStorage raft = OfflineRaftStorage.in(folder, identity.clusterId());
+    /** Reads a directory that no process uses. */
+    static DirectorySummary of(Path directory, DataDirectory.Identity identity) throws IOException {
+        OfflineRaftStorage raft = OfflineRaftStorage.in(directory, identity.clusterId());
         OptionalLong snapshotIndex = raft.snapshots().stream()
                 .mapToLong(snapshot -> snapshot.at().index())
                 .findFirst();
@@ -71,8 +71,8 @@ public record FolderSummary(
             damage.add(OfflineRaftStorage.endMissing(replay.last().index(), proven));
         }
         damage.addAll(replay.damage());
-        return new FolderSummary(
-                folder,
+        return new DirectorySummary(
+                directory,
                 identity,
                 term,
                 snapshotIndex,
@@ -83,7 +83,7 @@ public record FolderSummary(
                 replay.faults());
     }
 
-    /** Returns why the folder may lack votes or data of its node. */
+    /** Returns why the directory may lack votes or data of its node. */
     private static List<String> missing(DataDirectory.Identity identity, OptionalLong term, LogPosition last) {
         List<String> missing = new ArrayList<>();
         if (!identity.founded()) {

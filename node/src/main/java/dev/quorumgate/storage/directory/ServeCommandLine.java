@@ -1,4 +1,4 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import dev.quorumgate.common.text.ShellQuoting;
 import java.util.ArrayList;

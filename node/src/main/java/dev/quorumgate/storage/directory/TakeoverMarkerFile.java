@@ -1,20 +1,20 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Records in a data folder how far the takeover of a Pushgateway's file has come, so that it is completed once. */
+/** Records in a data directory how far the takeover of a Pushgateway's file has come, so that it is completed once. */
 public record TakeoverMarkerFile(Path storage) {
     private static final String BEGUN = "begun\n";
 
-    /** Whether the folder is new, or a start has ended before the takeover was complete. */
+    /** Whether the directory is new, or a start has ended before the takeover was complete. */
     public boolean isDue() throws IOException {
         return !DataLayout.belongsToANode(storage) || is(BEGUN);
     }
 
-    /** Must be called before the folder gets its identity. */
+    /** Must be called before the directory gets its identity. */
     public void begin() throws IOException {
         write(BEGUN);
     }

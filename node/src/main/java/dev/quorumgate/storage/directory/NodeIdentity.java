@@ -1,17 +1,17 @@
-package dev.quorumgate.storage.folder;
+package dev.quorumgate.storage.directory;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** The identity of this node, and the data folders by which it knows the other members. Kept in memory and on disk. Thread-safe. */
+/** The identity of this node, and the data directories by which it knows the other members. Kept in memory and on disk. Thread-safe. */
 public final class NodeIdentity {
-    private final DataDirectory folder;
+    private final DataDirectory directory;
     private DataDirectory.Identity identity;
 
-    public NodeIdentity(DataDirectory folder, DataDirectory.Identity identity) {
-        this.folder = folder;
+    public NodeIdentity(DataDirectory directory, DataDirectory.Identity identity) {
+        this.directory = directory;
         this.identity = identity;
     }
 
@@ -19,8 +19,8 @@ public final class NodeIdentity {
         return identity;
     }
 
-    public Path folder() {
-        return folder.path();
+    public Path directory() {
+        return directory.path();
     }
 
     public String clusterId() {
@@ -31,18 +31,18 @@ public final class NodeIdentity {
     public synchronized void become(UnaryOperator<DataDirectory.Identity> change) throws IOException {
         DataDirectory.Identity next = change.apply(identity);
         if (!next.equals(identity)) {
-            folder.mark(next);
+            directory.mark(next);
             identity = next;
         }
     }
 
     /** Like {@link DataDirectory#knownMembers}. */
     public synchronized Map<String, String> knownMembers() throws IOException {
-        return folder.knownMembers();
+        return directory.knownMembers();
     }
 
     /** Like {@link DataDirectory#rememberMember}. */
     public synchronized void rememberMember(String name, String incarnation) throws IOException {
-        folder.rememberMember(name, incarnation);
+        directory.rememberMember(name, incarnation);
     }
 }
