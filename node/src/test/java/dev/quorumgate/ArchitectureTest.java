@@ -322,7 +322,8 @@ class ArchitectureTest {
                 .that(resideInAnyPackage(ours("http", "admin")))
                 .should()
                 .dependOnClassesThat()
-                .belongToAnyOf(CommandLog.class, MultiEntryCommandRunner.class, CommandAudit.class, CommandExecutor.class)
+                .belongToAnyOf(
+                        CommandLog.class, MultiEntryCommandRunner.class, CommandAudit.class, CommandExecutor.class)
                 .check(CLASSES);
     }
 

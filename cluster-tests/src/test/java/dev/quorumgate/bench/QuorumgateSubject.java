@@ -44,7 +44,8 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
             throws IOException, InterruptedException, GeneralSecurityException {
         Certificates certificates = Certificates.make(run.directory("tls"), "node");
         Path config = Files.writeString(
-                run.directory("tls").resolve("web.yml"), "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
+                run.directory("tls").resolve("web.yml"),
+                "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
         return start(run, 1, Setup.DEFAULT, Subject.trusting(certificates.ca()), "--web.config.file=" + config);
     }
 

@@ -26,8 +26,8 @@ public final class Main {
         configureNetty();
         HttpRequests.allowHostHeader();
         // empty arguments come from unset variables in start scripts, before the flags of a node
-        List<String> arguments =
-                SubcommandFinder.first(Arrays.stream(all).dropWhile(String::isEmpty).toList());
+        List<String> arguments = SubcommandFinder.first(
+                Arrays.stream(all).dropWhile(String::isEmpty).toList());
         if (arguments.isEmpty() && all.length > 0) {
             System.err.println(
                     "quorumgate: the command is empty; 'quorumgate help' lists the commands, 'quorumgate serve' runs a node");

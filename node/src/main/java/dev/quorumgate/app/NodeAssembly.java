@@ -2,24 +2,24 @@ package dev.quorumgate.app;
 
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.JavaRuntime;
+import dev.quorumgate.app.bootstrap.BootstrapRestore;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
 import dev.quorumgate.app.bootstrap.InitialCatchUp;
-import dev.quorumgate.app.bootstrap.BootstrapRestore;
 import dev.quorumgate.app.bootstrap.MembershipCheckingReader;
 import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
 import dev.quorumgate.app.bootstrap.TakeoverGate;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.GracefulDrain;
 import dev.quorumgate.app.lifecycle.HeapSizer;
-import dev.quorumgate.app.lifecycle.SystemdNotifier;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
 import dev.quorumgate.app.lifecycle.Supervisor;
+import dev.quorumgate.app.lifecycle.SystemdNotifier;
 import dev.quorumgate.app.lifecycle.WarmUp;
 import dev.quorumgate.app.logging.Logging;
-import dev.quorumgate.app.wiring.ExitNotice;
 import dev.quorumgate.app.wiring.BindCheck;
+import dev.quorumgate.app.wiring.ExitNotice;
 import dev.quorumgate.app.wiring.HeapFlagsCheck;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
 import dev.quorumgate.app.wiring.LeaderTasks;
@@ -498,7 +498,8 @@ final class NodeAssembly implements Closeable {
         return thread;
     }
 
-    private NodeMetrics metrics(DataDirectory.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
+    private NodeMetrics metrics(
+            DataDirectory.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
         NodeMetrics metrics =
                 new NodeMetrics(build, config.cluster().isAlone() ? Optional.empty() : Optional.of(identity.node()));
         metrics.showReplication(node::status, node::statistics);

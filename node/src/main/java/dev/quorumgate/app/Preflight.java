@@ -1,7 +1,7 @@
 package dev.quorumgate.app;
 
-import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
 import dev.quorumgate.app.bootstrap.BootstrapRestore;
+import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
 import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
 import dev.quorumgate.app.wiring.BindCheck;
 import dev.quorumgate.app.wiring.HeapFlagsCheck;
@@ -205,7 +205,8 @@ final class Preflight {
         if (used.isPresent()) {
             try (DataDirectory directory = used.get()) {
                 if (withContent) {
-                    DataIntegrityCheck.requireReadable(directory, DataDirectoryCheck.dryRun(directory, config.cluster()));
+                    DataIntegrityCheck.requireReadable(
+                            directory, DataDirectoryCheck.dryRun(directory, config.cluster()));
                 }
             }
         }

@@ -81,7 +81,8 @@ public final class TrainingRun {
     private static void run(Path directory, int rounds)
             throws IOException, GeneralSecurityException, InvalidConfigException, ExecutionException,
                     InterruptedException {
-        SocketFactory https = createCertificates(Files.createDirectories(directory).resolve("tls"));
+        SocketFactory https =
+                createCertificates(Files.createDirectories(directory).resolve("tls"));
         List<Integer> ports = freePorts(3 * NODES);
         List<NodeAssembly> nodes = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {

@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.UnicodeText;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

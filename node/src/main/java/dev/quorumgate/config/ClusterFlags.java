@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.storage.directory.DataDirectory;
 import java.nio.file.Path;
@@ -213,8 +213,9 @@ final class ClusterFlags {
         }
         return remoteMember()
                 .filter(any -> !hasListenHost())
-                .map(other ->
-                        storedHost.or(() -> AdvertisedHost.writtenLike(other, machine)).orElse(""))
+                .map(other -> storedHost
+                        .or(() -> AdvertisedHost.writtenLike(other, machine))
+                        .orElse(""))
                 .map(host -> new ListenAddress(host, listen.port()))
                 .orElse(listen);
     }

@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.SpellingSuggestions;
+import dev.quorumgate.common.text.ValidationErrors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -76,8 +76,8 @@ final class FlagValues {
             Optional<Flag> flag = negated.or(() -> Flag.named(name));
             if (flag.isEmpty()) {
                 String value = hasValue ? parts[1] : valueFollows ? arguments.get(i + 1) : "";
-                problems.add(
-                        "--" + name + ": " + UnsupportedFlags.advice(name, value).orElseGet(() -> unknown(name)));
+                problems.add("--" + name + ": "
+                        + UnsupportedFlags.advice(name, value).orElseGet(() -> unknown(name)));
                 i += valueFollows ? 1 : 0; // its value, if it is a separate argument, is not another mistake
             } else if (negated.isPresent() && hasValue) {
                 problems.add("--" + name + ": takes no value; write " + flag.get() + "=true or =false");
@@ -98,7 +98,8 @@ final class FlagValues {
             return "write a flag as --name=value, and each flag as a separate argument";
         }
         return "unknown flag"
-                + SpellingSuggestions.likely(name, Flag.all().stream().map(Flag::flagName).toList())
+                + SpellingSuggestions.likely(
+                                name, Flag.all().stream().map(Flag::flagName).toList())
                         .map(near -> "; did you mean --" + near + "?")
                         .orElse("; --help lists them all");
     }

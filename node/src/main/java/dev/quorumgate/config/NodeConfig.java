@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

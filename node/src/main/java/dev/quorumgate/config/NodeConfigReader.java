@@ -2,8 +2,8 @@ package dev.quorumgate.config;
 
 import com.google.re2j.PatternSyntaxException;
 import dev.quorumgate.common.text.ByteCount;
-import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.tls.PemFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

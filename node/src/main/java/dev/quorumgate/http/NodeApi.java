@@ -9,18 +9,18 @@ import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.auth.RequestAuthenticator;
 import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.auth.Cors;
 import dev.quorumgate.http.auth.CsrfCheck;
-import dev.quorumgate.http.auth.RouteGuard;
 import dev.quorumgate.http.auth.MembershipHeaders;
+import dev.quorumgate.http.auth.RequestAuthenticator;
+import dev.quorumgate.http.auth.RouteGuard;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.otlp.OtlpReceiver;
 import dev.quorumgate.http.otlp.OtlpRoutes;
 import dev.quorumgate.http.pages.PageAsset;
-import dev.quorumgate.http.pages.PageRoutes;
 import dev.quorumgate.http.pages.PageDataLoader;
+import dev.quorumgate.http.pages.PageRoutes;
 import dev.quorumgate.http.push.DeleteHandler;
 import dev.quorumgate.http.push.MultiPushHandler;
 import dev.quorumgate.http.push.PingHandler;
@@ -33,16 +33,16 @@ import dev.quorumgate.http.query.OpenApi;
 import dev.quorumgate.http.query.SeriesRoutesV2;
 import dev.quorumgate.http.query.TrashRoutesV2;
 import dev.quorumgate.http.scrape.ScrapeHandler;
+import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.HandlerLabel;
-import dev.quorumgate.http.server.RequestFailureHandler;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.InProcessServer;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.NormalizedRequest;
 import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.PushQueueHandler;
-import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
+import dev.quorumgate.http.server.RequestFailureHandler;
 import dev.quorumgate.http.server.ResponseLimiter;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.server.TrustedProxies;
@@ -241,7 +241,8 @@ public final class NodeApi {
         routes.post("/api/v2/trash/restore", trash::restore, HandlerLabel.as("api/v2/restore"), SAME_SITE);
         routes.get("/api/v2/cluster", self::cluster, HandlerLabel.as("api/v2/cluster"), ADMIN);
         routes.get("/api/v2/status", self::status, HandlerLabel.as("api/v2/status"), ADMIN);
-        routes.get("/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), HandlerLabel.as("api/v2/openapi"));
+        routes.get(
+                "/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), HandlerLabel.as("api/v2/openapi"));
     }
 
     private void quit(RoutesConfig routes) {
@@ -282,7 +283,8 @@ public final class NodeApi {
     }
 
     private void pages(RoutesConfig routes) {
-        PageDataLoader views = new PageDataLoader(node.nodeName(), node.reader(), node.readiness(), node.cluster(), web);
+        PageDataLoader views =
+                new PageDataLoader(node.nodeName(), node.reader(), node.readiness(), node.cluster(), web);
         PageRoutes pages = new PageRoutes(views, reads, node.info(), node.cluster(), web, settings.names());
 
         routes.get("/", pages::first, HandlerLabel.as("status"));

@@ -1,7 +1,7 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.NormalizedRequest;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
 import io.javalin.http.Context;
 import io.javalin.http.Header;

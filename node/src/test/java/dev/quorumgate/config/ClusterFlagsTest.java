@@ -140,7 +140,8 @@ class ClusterFlagsTest {
     @Test
     void theFirstNodeKeepsItsNameWhenItGetsTheFlagToJoin() throws Exception {
         try (DataDirectory directory = DataDirectory.open(storage)) {
-            directory.mark(DataDirectory.Identity.fresh("n1", "cluster", "folder", "").founding());
+            directory.mark(
+                    DataDirectory.Identity.fresh("n1", "cluster", "folder", "").founding());
         }
 
         assertThat(read(Hosts.DEBIAN, "join=host1").cluster().self()).hasToString("n1=host2:9191:9192");

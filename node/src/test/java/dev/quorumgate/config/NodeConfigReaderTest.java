@@ -414,8 +414,8 @@ class NodeConfigReaderTest {
     @Test
     void readsArgumentsFromFiles(@TempDir Path directory) throws Exception {
         Path inner = Files.writeString(directory.resolve("inner"), "--log.level=warn\n");
-        Path outer =
-                Files.writeString(directory.resolve("outer"), "# a comment\n--storage.path\n/with a blank\n\n@" + inner);
+        Path outer = Files.writeString(
+                directory.resolve("outer"), "# a comment\n--storage.path\n/with a blank\n\n@" + inner);
 
         NodeConfig config = read("@" + outer, "--log.format=json");
 

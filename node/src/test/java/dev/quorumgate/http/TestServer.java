@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.FakeCluster;
 import dev.quorumgate.admin.service.UnchangingMembership;
-import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -268,7 +268,8 @@ public final class TestServer implements AutoCloseable {
         private Duration grace = RequestBodies.Pace.DEFAULT.grace();
         private long bytesPerSecond = RequestBodies.Pace.DEFAULT.bytesPerSecond();
         private Duration slowAfter = RequestBodies.Pace.DEFAULT.slowAfter();
-        private ResponseLimiter scrapes = new ResponseLimiter(ServerLimits.SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
+        private ResponseLimiter scrapes =
+                new ResponseLimiter(ServerLimits.SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
         private Duration idleTimeout = ServerLimits.IDLE_TIMEOUT;
         private int restingMax = 5000;
         private PushQueue queue = new PushQueue(64 << 20, ServerLimits.PUSHES_WAITING_MAX);

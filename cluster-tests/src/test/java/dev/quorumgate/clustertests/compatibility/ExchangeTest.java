@@ -8,7 +8,6 @@ import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.sampl
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.times;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -16,6 +15,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;

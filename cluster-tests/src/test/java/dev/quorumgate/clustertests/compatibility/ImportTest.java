@@ -159,7 +159,8 @@ public class ImportTest {
                         certificates.certificate("pushgateway"), certificates.key("pushgateway")));
         Path right = Files.writeString(directory.resolve("right"), "secret\n");
         Path wrong = Files.writeString(directory.resolve("wrong"), "guess\n");
-        String url = "https://" + Pushgateway.launch(run, "secured", "--web.config.file=" + directory.resolve("web.yml"));
+        String url =
+                "https://" + Pushgateway.launch(run, "secured", "--web.config.file=" + directory.resolve("web.yml"));
         String ca = "--source-ca-file=" + certificates.ca();
         Cli cli = run.cluster().nodes(1).start().cli();
 

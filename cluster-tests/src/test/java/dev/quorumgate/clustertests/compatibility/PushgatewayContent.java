@@ -2,8 +2,8 @@ package dev.quorumgate.clustertests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Counter;

@@ -53,8 +53,8 @@ class PushingPageTest {
     @ParameterizedTest(name = "exit code {0}")
     @ValueSource(ints = {0, 3})
     void theCronJobReportsItsMetricsAndItsExitCode(int code, @TempDir Path directory) throws Exception {
-        Path job =
-                Files.writeString(directory.resolve("backup.sh"), "#!/bin/sh\necho backup_bytes 7 >\"$1\"\nexit " + code);
+        Path job = Files.writeString(
+                directory.resolve("backup.sh"), "#!/bin/sh\necho backup_bytes 7 >\"$1\"\nexit " + code);
         Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwx------"));
 
         Shell.Result result = Shell.run(

@@ -128,9 +128,7 @@ class WebConfigTest {
                 Files.readString(Build.root().resolve("docs/jobs.md"))
                         .split("# With TLS and a password\n", 2)[1]
                         .split("```(text)?\n", 3)[1]
-                        .replace(
-                                "/etc/ssl/gateway-ca.crt",
-                                certificates.ca().toString()));
+                        .replace("/etc/ssl/gateway-ca.crt", certificates.ca().toString()));
         URI url = URI.create("https://" + node.address().http());
         List<String> ping = List.of("curl", "-fsS", "-K", curlFile.toString(), url + "/ping/job/backup/3");
         Waiting.until(
@@ -156,7 +154,10 @@ class WebConfigTest {
 
     private static void useCertificate(String name, Path directory) throws IOException {
         for (String kind : List.of(".crt", ".key")) {
-            Files.copy(directory.resolve(name + kind), directory.resolve("tls" + kind), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(
+                    directory.resolve(name + kind),
+                    directory.resolve("tls" + kind),
+                    StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

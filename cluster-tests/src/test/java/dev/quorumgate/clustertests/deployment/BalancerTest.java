@@ -345,7 +345,8 @@ class BalancerTest {
         }
     }
 
-    private static void startNodeWithTls(TestRun run, Path directory, NodeAddress address, String grpc) throws Exception {
+    private static void startNodeWithTls(TestRun run, Path directory, NodeAddress address, String grpc)
+            throws Exception {
         Cli cli = Cli.of(run, List.of(address.admin()));
         cli.require("tls", "init", "--dir=" + directory.resolve("nodes"));
         cli.require("tls", "node", "host1", "--dir=" + directory.resolve("nodes"));

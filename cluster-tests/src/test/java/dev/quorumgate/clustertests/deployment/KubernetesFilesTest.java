@@ -212,8 +212,8 @@ class KubernetesFilesTest {
     void aReleaseHasItsOwnJobTheAlertsAndTheDashboard(@TempDir Path directory) throws Exception {
         Manifest manifest = Manifest.parse(example("scrape"));
         JsonObject rule = manifest.of("PrometheusRule").get(0);
-        Path rules =
-                Files.writeString(directory.resolve("rules.yml"), at(rule, "spec").toString());
+        Path rules = Files.writeString(
+                directory.resolve("rules.yml"), at(rule, "spec").toString());
 
         assertThat(manifest.of("ServiceMonitor").toString()).contains("quorumgate/staging/quorumgate");
         assertThat(at(rule, "metadata", "labels").keySet()).contains("release");

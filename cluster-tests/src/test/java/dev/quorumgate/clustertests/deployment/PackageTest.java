@@ -82,14 +82,16 @@ class PackageTest {
                 "linux-aarch64",
                 "--output",
                 directory.toString()));
-        String debian =
-                directory.resolve("quorumgate_" + Build.version() + "_arm64.deb").toString();
+        String debian = directory
+                .resolve("quorumgate_" + Build.version() + "_arm64.deb")
+                .toString();
         Path unpacked = run.directory("unpacked");
         Path installed = run.directory("installed");
         Shell.require(List.of(
                 "tar",
                 "-xzf",
-                directory.resolve("quorumgate-" + Build.version() + "-linux-aarch64.tar.gz")
+                directory
+                        .resolve("quorumgate-" + Build.version() + "-linux-aarch64.tar.gz")
                         .toString(),
                 "-C",
                 unpacked.toString()));

@@ -153,7 +153,8 @@ class PlatformsTest {
         assertThat(List.of(musl.exitCode(), withoutLibraries.exitCode())).containsOnly(1);
     }
 
-    private static void assertServesWithNoexecDirectories(TestRun run, LonelyHost host, String program) throws Exception {
+    private static void assertServesWithNoexecDirectories(TestRun run, LonelyHost host, String program)
+            throws Exception {
         Path body = run.directory("push").resolve("body");
         try (OutputStream out = new SnappyFramedOutputStream(Files.newOutputStream(body))) {
             // A short text would be stored without compression.

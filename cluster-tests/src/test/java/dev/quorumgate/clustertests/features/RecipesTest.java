@@ -79,12 +79,14 @@ class RecipesTest {
 
             Instant begin = Instant.now();
             Shell.Result result = Shell.run(
-                    command, Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()), "");
+                    command,
+                    Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()),
+                    "");
 
             assertThat(Instant.now()).as("the end of %s", this).isBefore(begin.plus(DURATION_MAX));
             assertThat(result.exitCode()).as("%s: %s", this, result.output()).isEqualTo(code);
-            long started =
-                    Long.parseLong(Files.readString(directory.resolve("started")).strip());
+            long started = Long.parseLong(
+                    Files.readString(directory.resolve("started")).strip());
             assertThat(Instant.ofEpochMilli(started))
                     .as("the start of %s", this)
                     .isBefore(begin.plus(START_DELAY_MAX));

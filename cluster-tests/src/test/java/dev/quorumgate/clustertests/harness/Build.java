@@ -80,7 +80,8 @@ public final class Build {
 
     private static List<Path> list(Path directory, String glob) {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> directory.getFileSystem()
+            return files.filter(file -> directory
+                            .getFileSystem()
                             .getPathMatcher("glob:" + glob)
                             .matches(file.getFileName()))
                     .toList();

@@ -152,7 +152,8 @@ public final class Burst {
             } else if (length > 0) {
                 String response = new String(bytes.array(), 0, length, StandardCharsets.ISO_8859_1);
                 String status = response.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length());
-                String text = response.substring(response.indexOf("\r\n\r\n") + 1).strip();
+                String text =
+                        response.substring(response.indexOf("\r\n\r\n") + 1).strip();
                 end(status.startsWith("2") ? status : status + " " + text.replaceAll("[0-9]+", "N"));
             }
         }

@@ -135,7 +135,8 @@ public final class TestCluster {
         }
 
         private ClusterNode founder(String name, NodeAddress address, String members) {
-            return node(name, name, name, address, run.directory(name), List.of("--cluster.initial-members=" + members));
+            return node(
+                    name, name, name, address, run.directory(name), List.of("--cluster.initial-members=" + members));
         }
 
         /**

@@ -1,7 +1,7 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.util.ArrayList;
 import java.util.HashMap;

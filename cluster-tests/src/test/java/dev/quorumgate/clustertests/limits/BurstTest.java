@@ -227,6 +227,7 @@ class BurstTest {
         Cli cli = Cli.of(run, List.of("localhost:1"));
         cli.require("tls", "init", "--dir=" + directory);
         cli.require("tls", "node", "host1", "--dir=" + directory);
-        return "tls_server_config: {cert_file: %1$s/host1/tls.crt, key_file: %1$s/host1/tls.key}\n".formatted(directory);
+        return "tls_server_config: {cert_file: %1$s/host1/tls.crt, key_file: %1$s/host1/tls.key}\n"
+                .formatted(directory);
     }
 }

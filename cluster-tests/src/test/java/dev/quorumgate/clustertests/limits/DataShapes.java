@@ -1,8 +1,8 @@
 package dev.quorumgate.clustertests.limits;
 
 import com.google.gson.Gson;
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.LabelPair;
@@ -136,7 +136,8 @@ public final class DataShapes {
             String body = lines(families, family -> "batch_metric_" + family + " " + random.nextInt(1_000_000));
             pushes.add(Map.of("labels", labels.apply(i), "method", "PUT", "body", body));
         }
-        Response response = gateway.post("/api/v2/push", "application/json", new Gson().toJson(Map.of("pushes", pushes)));
+        Response response =
+                gateway.post("/api/v2/push", "application/json", new Gson().toJson(Map.of("pushes", pushes)));
         series += response.status() == 200 ? (long) GROUPS_PER_REQUEST * families : 0;
         return response;
     }

@@ -2,10 +2,10 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.time.Duration;
@@ -47,7 +47,8 @@ class LargeWorkerTest {
         for (int round = 0; round < ROUNDS; round++) {
             String body = body(round);
             long begun = System.nanoTime();
-            Response response = nodes.get(round % 3).gateway().push("/job/flink-a30fb05a9ac18e05110b6380aabfea80", body);
+            Response response =
+                    nodes.get(round % 3).gateway().push("/job/flink-a30fb05a9ac18e05110b6380aabfea80", body);
             large.add(Duration.ofNanos(System.nanoTime() - begun).toMillis());
             assertThat(response.status()).as(response.text()).isEqualTo(200);
             assertThat(nodes.get((round + 1) % 3)

@@ -2,10 +2,10 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -101,7 +101,8 @@ class MemoryLimitTest {
                                 .gateway()
                                 .pushAsync(ManyGroups.path("batch", group), body))
                         .toList();
-                assertThat(responses.stream().map(CompletableFuture::join)).allMatch(response -> response.status() == 200);
+                assertThat(responses.stream().map(CompletableFuture::join))
+                        .allMatch(response -> response.status() == 200);
             }
             for (String path : List.of("/metrics", "/")) {
                 assertThat(nodes.get(time % nodes.size()).gateway().get(path).status())

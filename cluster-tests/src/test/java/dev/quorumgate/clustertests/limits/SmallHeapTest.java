@@ -2,12 +2,12 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Burst;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -222,7 +222,8 @@ class SmallHeapTest {
             assertThat(node.gateway().send("POST", "/ping/job/huge", OF_7_MB).text())
                     .contains("the ping was stored without its output");
             assertThat(tooLarge.stream().map(CompletableFuture::join))
-                    .allMatch(response -> response.status() == 413 && response.text().contains("more memory"));
+                    .allMatch(response ->
+                            response.status() == 413 && response.text().contains("more memory"));
         }
         return rounds;
     }

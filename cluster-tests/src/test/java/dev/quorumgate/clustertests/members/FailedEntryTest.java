@@ -3,15 +3,15 @@ package dev.quorumgate.clustertests.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.FaultyBuild;
 import dev.quorumgate.clustertests.harness.Directories;
+import dev.quorumgate.clustertests.harness.FaultyBuild;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -261,7 +261,9 @@ class FailedEntryTest {
     private static void stopWithAPush(ClusterNode node, String job) throws Exception {
         CompletableFuture<Response> response = node.gateway().pushAsync("/job/" + job, "m 1\n");
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_APPLY);
-        assertThat(response.thenApply(Response::status).exceptionally(failure -> 0).get())
+        assertThat(response.thenApply(Response::status)
+                        .exceptionally(failure -> 0)
+                        .get())
                 .isNotEqualTo(200);
     }
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -45,7 +45,8 @@ class RecoverTest {
         Cli cli = cluster.cli();
         String directory = last.storage().toString();
 
-        JsonObject plan = cli.require("recover", "plan", directory, "-o", "json").json();
+        JsonObject plan =
+                cli.require("recover", "plan", directory, "-o", "json").json();
         assertThat(plan.get("node").getAsString()).isEqualTo("n3");
         assertThat(plan.get("voters_here").getAsJsonArray()).hasSize(1);
         assertThat(plan.get("voters_missing").getAsJsonArray()).hasSize(2);
@@ -167,8 +168,7 @@ class RecoverTest {
         assertThat(unasked.err())
                 .contains("the cluster may be running: n1 is listening, but cannot be queried: ", "pass --tls-ca-file");
 
-        Cli.Result asked = cli.with(
-                        "QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
+        Cli.Result asked = cli.with("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
                 .with("QUORUMGATE_TLS_CERT_FILE", certificate)
                 .with("QUORUMGATE_TLS_KEY_FILE", key)
                 .run("recover", "apply", directory, "--yes");

@@ -35,8 +35,8 @@ class CipherOrderTest {
         Certificates tls = Certificates.make(run.directory("tls"), "n1");
         Path webConfig = Files.writeString(
                 run.directory("tls").resolve("web.yml"), "tls_server_config: {cert_file: n1.crt, key_file: n1.key}\n");
-        Path security =
-                Files.writeString(run.directory("tls").resolve("java.security"), "jdk.tls.disabledAlgorithms=" + disabled);
+        Path security = Files.writeString(
+                run.directory("tls").resolve("java.security"), "jdk.tls.disabledAlgorithms=" + disabled);
         String options = "-XX:TieredStopAtLevel=" + compilerLevel + " -Djava.security.properties=" + security;
         String otlp = "127.0.0.1:" + FreePorts.take();
         ClusterNode node = run.cluster()

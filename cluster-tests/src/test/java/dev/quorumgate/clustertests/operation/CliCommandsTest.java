@@ -66,8 +66,10 @@ class CliCommandsTest {
                 new Command("member list", "(?s)NAME .*PEER ID.*n3 ", "members/2/peer_id", "n3"),
                 new Command("member add n4=127.0.0.1:1:2 --dry-run", "start command +quorumgate serve", "member", "n4"),
                 new Command("member promote n3", "state +nothing to do", "state", "nothing to do"),
-                new Command("member remove n3 --dry-run --force CLUSTER_ID", "(?s)quorum before .*after", "member", "n3"),
-                new Command("member replace n3 n4=127.0.0.1:1:2 --dry-run", "start command .*node-id=n4", "member", "n4"),
+                new Command(
+                        "member remove n3 --dry-run --force CLUSTER_ID", "(?s)quorum before .*after", "member", "n3"),
+                new Command(
+                        "member replace n3 n4=127.0.0.1:1:2 --dry-run", "start command .*node-id=n4", "member", "n4"),
                 new Command("leader show", "leader +n[123]", "leader", "n[123]"),
                 new Command("leader transfer", "leader before +n[123]", "leader", "n[123]"),
                 new Command("leader step-down", "leader before +n[123]", "leader", "n[123]"),

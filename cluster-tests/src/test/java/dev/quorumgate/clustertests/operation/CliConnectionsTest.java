@@ -74,7 +74,8 @@ class CliConnectionsTest {
     }
 
     private static Cli cli(TestRun run, NodeAddress node, String options) throws IOException {
-        Path hosts = Files.writeString(run.directory("etc").resolve("hosts"), node.host() + " my_gateway gateway.test\n");
+        Path hosts =
+                Files.writeString(run.directory("etc").resolve("hosts"), node.host() + " my_gateway gateway.test\n");
         return Cli.of(run, List.of(node.admin()))
                 .with("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts + " " + options);
     }

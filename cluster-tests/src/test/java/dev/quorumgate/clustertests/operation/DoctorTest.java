@@ -247,11 +247,7 @@ class DoctorTest {
             Files.writeString(config, guard.getValue());
             Waiting.untilAsserted(
                     "a warning that the node " + guard.getKey(),
-                    () -> assertThat(cli.run(
-                                            "doctor",
-                                            "--all",
-                                            "--http=" + url,
-                                            "--http-ca-file=" + certificates.ca())
+                    () -> assertThat(cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.ca())
                                     .out())
                             .containsPattern("http +warning .*" + guard.getKey())
                             .containsPattern("certificates +\\w+ +" + url + " +CN=web: "));

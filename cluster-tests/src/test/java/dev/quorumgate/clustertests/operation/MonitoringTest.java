@@ -156,7 +156,8 @@ class MonitoringTest {
         succeeds(
                 "check",
                 "rules",
-                Files.write(run.directory("dashboard").resolve("rules.yml"), rules).toString());
+                Files.write(run.directory("dashboard").resolve("rules.yml"), rules)
+                        .toString());
         assertThat(dashboard.json().get("schemaVersion").getAsInt()).isGreaterThanOrEqualTo(41);
         Set<Integer> ids = new TreeSet<>();
         for (JsonObject panel : dashboard.panels()) {

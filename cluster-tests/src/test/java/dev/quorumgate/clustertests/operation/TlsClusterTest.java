@@ -119,8 +119,7 @@ public class TlsClusterTest {
     private static void assertOperatorsNeedACertificate(
             TestCluster cluster, Certificates operators, Certificates strange) throws Exception {
         Cli nobody = cluster.cli();
-        Cli anonymous =
-                nobody.with("QUORUMGATE_TLS_CA_FILE", operators.ca().toString());
+        Cli anonymous = nobody.with("QUORUMGATE_TLS_CA_FILE", operators.ca().toString());
         Cli stranger = anonymous
                 .with("QUORUMGATE_TLS_CERT_FILE", strange.certificate("olga").toString())
                 .with("QUORUMGATE_TLS_KEY_FILE", strange.key("olga").toString());
@@ -171,8 +170,7 @@ public class TlsClusterTest {
                 strange.certificate("n2"), file(run, changed.name(), "node.crt"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(strange.key("n2"), file(run, changed.name(), "node.key"), StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(
-                file(run, changed.name(), "ca.crt"),
-                Files.readString(members.ca()) + Files.readString(strange.ca()));
+                file(run, changed.name(), "ca.crt"), Files.readString(members.ca()) + Files.readString(strange.ca()));
         changed.start();
 
         changed.log().awaitSaying("does not accept this node's certificate");

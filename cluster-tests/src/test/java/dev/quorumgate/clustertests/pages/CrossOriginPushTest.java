@@ -36,7 +36,8 @@ class CrossOriginPushTest {
         String named = EmptySite.start(run);
         String matched = EmptySite.start(run);
         String other = EmptySite.start(run);
-        Path webConfig = Files.writeString(run.directory("web").resolve("web.yml"), "http_server_config: {http2: true}");
+        Path webConfig =
+                Files.writeString(run.directory("web").resolve("web.yml"), "http_server_config: {http2: true}");
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .flags(

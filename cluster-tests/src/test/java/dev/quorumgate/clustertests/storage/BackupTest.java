@@ -3,7 +3,6 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -11,6 +10,7 @@ import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -208,7 +208,12 @@ class BackupTest {
         TestCluster.awaitReady(coming);
 
         JsonObject saved = cli.require(
-                        "backup", "save", run.directory("backups").resolve("a.qgb").toString(), "--from=n2", "-o", "json")
+                        "backup",
+                        "save",
+                        run.directory("backups").resolve("a.qgb").toString(),
+                        "--from=n2",
+                        "-o",
+                        "json")
                 .json();
 
         assertThat(saved.get("node").getAsString()).isEqualTo("n2");

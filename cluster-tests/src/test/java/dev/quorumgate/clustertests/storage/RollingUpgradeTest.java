@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
@@ -265,7 +265,8 @@ class RollingUpgradeTest {
         FutureTask<Integer> task = new FutureTask<>(() -> {
             for (int number = 1; !isEnding; number++) {
                 List<ClusterNode> nodes = inService;
-                Response response = request.send(nodes.get(number % nodes.size()).gateway(), number);
+                Response response =
+                        request.send(nodes.get(number % nodes.size()).gateway(), number);
                 assertThat(response.status()).as("%s", response).isEqualTo(200);
                 assertThat(response.text()).doesNotContain("rejectedDataPoints");
                 acknowledged.set(number);

@@ -3,7 +3,6 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.recovery.RecoverySources;
-import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -13,6 +12,7 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -69,7 +69,8 @@ class UpgradeTest {
 
     static List<Path> versions() throws IOException {
         try (Stream<Path> directories = Files.list(FORMATS)) {
-            return directories.filter(directory -> Files.exists(directory.resolve("data.tar.gz")))
+            return directories
+                    .filter(directory -> Files.exists(directory.resolve("data.tar.gz")))
                     .sorted()
                     .toList();
         }

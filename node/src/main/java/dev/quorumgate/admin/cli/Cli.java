@@ -9,14 +9,14 @@ import dev.quorumgate.admin.cli.backup.RecoverApplyCommand;
 import dev.quorumgate.admin.cli.backup.RecoverPlanCommand;
 import dev.quorumgate.admin.cli.backup.SnapshotCreateCommand;
 import dev.quorumgate.admin.cli.base.CliException;
-import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.ServerErrors;
-import dev.quorumgate.admin.cli.base.ParentCommand;
 import dev.quorumgate.admin.cli.base.CommandHelp;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.ParentCommand;
+import dev.quorumgate.admin.cli.base.ServerErrors;
 import dev.quorumgate.admin.cli.complete.CompletionCommand;
 import dev.quorumgate.admin.cli.doctor.DoctorCommand;
-import dev.quorumgate.admin.cli.group.GroupDeleteSeriesCommand;
 import dev.quorumgate.admin.cli.group.GroupDeleteCommand;
+import dev.quorumgate.admin.cli.group.GroupDeleteSeriesCommand;
 import dev.quorumgate.admin.cli.group.GroupGetCommand;
 import dev.quorumgate.admin.cli.group.GroupListCommand;
 import dev.quorumgate.admin.cli.group.GroupRestoreCommand;
@@ -99,7 +99,8 @@ public final class Cli {
     public static String sharedFlags() {
         CommandLine any = new CommandLine(new StatusCommand());
         return "Flags that most commands share:\n"
-                + new CommandHelp(any.getCommandSpec(), CommandLine.Help.defaultColorScheme(Ansi.OFF)).sharedOptionList();
+                + new CommandHelp(any.getCommandSpec(), CommandLine.Help.defaultColorScheme(Ansi.OFF))
+                        .sharedOptionList();
     }
 
     static Set<String> commands() {
@@ -153,7 +154,8 @@ public final class Cli {
             case "snapshot" -> ParentCommand.of(name, "Manage snapshots.", List.of(new SnapshotCreateCommand()));
             case "verify" -> new CommandLine(new VerifyCommand());
             case "alarm" ->
-                ParentCommand.of(name, "List and clear alarms.", List.of(new AlarmListCommand(), new AlarmClearCommand()));
+                ParentCommand.of(
+                        name, "List and clear alarms.", List.of(new AlarmListCommand(), new AlarmClearCommand()));
             case "job" ->
                 ParentCommand.of(
                         name,
@@ -173,7 +175,11 @@ public final class Cli {
                 ParentCommand.of(
                         name,
                         "Manage the rules for TTL, limits, schedules, aggregation and access.",
-                        List.of(new RulesGetCommand(), new RulesEditCommand(), new RulesDiffCommand(), new RulesApplyCommand()));
+                        List.of(
+                                new RulesGetCommand(),
+                                new RulesEditCommand(),
+                                new RulesDiffCommand(),
+                                new RulesApplyCommand()));
             case "push" -> new CommandLine(new PushCliCommand());
             case "wipe" -> new CommandLine(new WipeCommand());
             case "top" -> new CommandLine(new TopCommand());

@@ -1,17 +1,17 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.admin.service.base.GrpcErrors;
-import dev.quorumgate.admin.service.base.CallForwarder;
-import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.admin.service.base.BoundedRpcExecutor;
+import dev.quorumgate.admin.service.base.CallForwarder;
+import dev.quorumgate.admin.service.base.GrpcErrors;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.admin.service.members.MembershipCalls;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.common.grpc.DefaultDeadlineInterceptor;
-import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.ForwardingHeader;
+import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.CommandAppender;

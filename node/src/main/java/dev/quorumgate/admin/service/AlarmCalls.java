@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.CallForwarder;
+import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;

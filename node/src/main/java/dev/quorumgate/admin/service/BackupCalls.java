@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.admin.service.base.ChunkedOutputStream;
+import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.common.grpc.FlowControlledStream;

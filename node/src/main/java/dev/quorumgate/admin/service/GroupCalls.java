@@ -2,9 +2,9 @@ package dev.quorumgate.admin.service;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.ChunkedOutputStream;
 import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.OperatorIdentity;
-import dev.quorumgate.admin.service.base.ChunkedOutputStream;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.RefusedException;
@@ -139,7 +139,8 @@ final class GroupCalls {
         if (request.getDryRun()) {
             return reply.setGroups(selected.keys().size()).build();
         }
-        Outcome.Accepted deleted = deadline.await(deletions.deleteGroups(OperatorIdentity.client(), view(deadline), deletion));
+        Outcome.Accepted deleted =
+                deadline.await(deletions.deleteGroups(OperatorIdentity.client(), view(deadline), deletion));
         // The deletion has succeeded even if its id cannot be read.
         StateView after = reader.linearizable()
                 .exceptionally(failure -> StateView.EMPTY)
@@ -155,8 +156,9 @@ final class GroupCalls {
     private record Selected(List<GroupingKey> keys, long sequence) {}
 
     private Selected select(StateView view, GroupDeletion deletion, boolean isListed, DeleteGroupsReply.Builder reply) {
-        List<Group> matching =
-                deletions.previewGroups(OperatorIdentity.client(), view, deletion).groups();
+        List<Group> matching = deletions
+                .previewGroups(OperatorIdentity.client(), view, deletion)
+                .groups();
         matching.stream().limit(isListed ? NAMED_MAX : 0).forEach(group -> reply.addMatching(summary(group)));
         reply.setDisplaced(DeletionService.displacedBy(matching, view));
         return new Selected(

@@ -99,8 +99,8 @@ final class JobCalls {
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty());
         RetireJobReply.Builder reply = RetireJobReply.newBuilder();
         if (request.getDryRun()) {
-            Retirement.Preview preview =
-                    deletions.previewRetirement(OperatorIdentity.client(), deadline.await(reader.linearizable()), retirement);
+            Retirement.Preview preview = deletions.previewRetirement(
+                    OperatorIdentity.client(), deadline.await(reader.linearizable()), retirement);
             preview.keys().stream()
                     .limit(NAMED_MAX)
                     .forEach(key -> reply.addMatchingBuilder().addAllLabels(GroupKeys.messages(key)));

@@ -18,8 +18,8 @@ import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.GroupBackupState;
+import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.storage.codec.SavedGroupCodec;
 import java.util.Optional;
 

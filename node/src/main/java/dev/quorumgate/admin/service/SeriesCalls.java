@@ -38,7 +38,9 @@ final class SeriesCalls {
                     ? matching(deletions.previewSeries(OperatorIdentity.client(), view, query, expected))
                     : deleted(deadline.await(deletions.deleteSeries(OperatorIdentity.client(), view, query, expected)));
         } catch (RequestException e) {
-            throw e.reason() == RefusalReason.NOT_FOUND ? GroupCalls.noGroup(view, key) : e; // adds advice on the options
+            throw e.reason() == RefusalReason.NOT_FOUND
+                    ? GroupCalls.noGroup(view, key)
+                    : e; // adds advice on the options
         }
     }
 

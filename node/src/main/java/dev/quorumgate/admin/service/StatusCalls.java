@@ -1,11 +1,11 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.admin.service.base.QuorumMessages;
 import dev.quorumgate.admin.service.base.MemberPoll;
+import dev.quorumgate.admin.service.base.QuorumMessages;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;

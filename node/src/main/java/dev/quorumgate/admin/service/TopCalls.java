@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.query.GroupSize;

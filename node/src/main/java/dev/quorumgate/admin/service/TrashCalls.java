@@ -58,8 +58,8 @@ final class TrashCalls {
             throw GrpcErrors.invalid(
                     "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
         }
-        TrashRestore restore =
-                deadline.await(deletions.restore(OperatorIdentity.client(), deadline.await(reader.linearizable()), query));
+        TrashRestore restore = deadline.await(
+                deletions.restore(OperatorIdentity.client(), deadline.await(reader.linearizable()), query));
         Outcome.Restored result = restore.groups();
         return RestoreGroupsReply.newBuilder()
                 .setRestored(result.groups())

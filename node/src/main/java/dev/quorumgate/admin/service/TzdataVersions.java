@@ -47,8 +47,8 @@ final class TzdataVersions {
     /** Returns the zones of the schedules in rules and pings, except those with a fixed offset, such as UTC. */
     static List<String> scheduleZones(StateView view) {
         Set<String> zones = new TreeSet<>();
-        Consumer<Optional<ScheduleSpec>> collect =
-                timing -> timing.filter(ScheduleSpec::hasCron).map(ScheduleSpec::zone).ifPresent(zones::add);
+        Consumer<Optional<ScheduleSpec>> collect = timing ->
+                timing.filter(ScheduleSpec::hasCron).map(ScheduleSpec::zone).ifPresent(zones::add);
         view.rules().document().list().forEach(rule -> collect.accept(rule.timing()));
         for (SortedTree<GroupingKey, Group> groups :
                 List.of(view.byKey(), view.history().gone().byKey())) {

@@ -66,7 +66,8 @@ public final class BootstrapRestore {
         try {
             BackupRestorer restore = cluster.isAlone()
                     ? BackupRestorer.alone(file, directory.path(), cluster.self())
-                    : BackupRestorer.among(file, directory.path(), cluster.self().name(), cluster.initialMembers());
+                    : BackupRestorer.among(
+                            file, directory.path(), cluster.self().name(), cluster.initialMembers());
             restore.runIn(directory);
             logger.atInfo()
                     .addKeyValue("file", file)

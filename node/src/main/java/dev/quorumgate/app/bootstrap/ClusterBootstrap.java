@@ -2,8 +2,8 @@ package dev.quorumgate.app.bootstrap;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.ForeignMembership;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
 import dev.quorumgate.cluster.peer.ClusterDiscovery;
 import dev.quorumgate.cluster.peer.InitialBootstrap;
@@ -14,9 +14,9 @@ import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.logfile.RaftDirectory;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
+import dev.quorumgate.config.FlagDisplayValues;
 import dev.quorumgate.config.MemberListParser;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.config.FlagDisplayValues;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeId;
 import dev.quorumgate.storage.directory.NodeIdentity;
@@ -88,7 +88,8 @@ public final class ClusterBootstrap {
      * If the data directory may replace a lost one, and other members may know this node, waits for their requests before the node
      * starts its own cluster. Pushes are held meanwhile.
      */
-    public void awaitForeignMembership(ForeignMembership foreignMembership, FlagDisplayValues shown, Consumer<String> progress)
+    public void awaitForeignMembership(
+            ForeignMembership foreignMembership, FlagDisplayValues shown, Consumer<String> progress)
             throws IOException, InterruptedException {
         boolean isKnownToOthers =
                 !shown.all().getOrDefault("cluster.advertise-address", "").isEmpty()

@@ -6,8 +6,8 @@ import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.cluster.raft.logfile.RaftDirectory;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.BootstrapIds;
+import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeId;
 import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.IOException;
@@ -43,7 +43,8 @@ public final class DataDirectoryCheck {
     public static DataDirectory.Identity dryRun(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
         Optional<DataDirectory.Identity> known = directory.identity();
         if (known.isPresent() && known.get().state() == DataDirectory.Identity.State.REMOVED) {
-            throw new MemberRemovedException(known.get().removedBecause().orElse("this node was removed from its cluster"));
+            throw new MemberRemovedException(
+                    known.get().removedBecause().orElse("this node was removed from its cluster"));
         }
         if (known.isEmpty() || isUnused(known.get(), flags)) {
             // the directory keeps its incarnation, because other members may know it from an abandoned first start
@@ -159,8 +160,8 @@ public final class DataDirectoryCheck {
     }
 
     /** A member that has moved needs another id, because Raft never forgets the address of an id. */
-    private static DataDirectory.Identity moved(DataDirectory directory, DataDirectory.Identity known, NodeConfig.Cluster flags)
-            throws IOException {
+    private static DataDirectory.Identity moved(
+            DataDirectory directory, DataDirectory.Identity known, NodeConfig.Cluster flags) throws IOException {
         Optional<ClusterConfiguration> members = StoredConfiguration.read(directory.path(), known.clusterId());
         Optional<Member> before = members.flatMap(all -> all.all().stream()
                 .filter(member -> member.id().equals(known.id()))

@@ -1,7 +1,7 @@
 package dev.quorumgate.app.bootstrap;
 
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;

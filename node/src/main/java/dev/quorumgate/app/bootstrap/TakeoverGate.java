@@ -1,9 +1,9 @@
 package dev.quorumgate.app.bootstrap;
 
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.util.Optional;

@@ -6,8 +6,8 @@ import dev.quorumgate.admin.service.JavaRuntime;
 import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.tls.AlternativeNames;
-import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.CertificateChain;
+import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.rules.AuthenticationConfig;
@@ -111,7 +111,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     private void read(String use, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
         Path file = files.certificate();
         try {
-            CertificateChain path = CertificateChain.of(PemFiles.certificates(file), PemFiles.certificates(files.caCerts()));
+            CertificateChain path =
+                    CertificateChain.of(PemFiles.certificates(file), PemFiles.certificates(files.caCerts()));
             String host = config.cluster().self().host();
             boolean isForHost = Member.isLoopback(host) || AlternativeNames.isFor(path.leaf(), host);
             certificates.add(certificate(use, file.toString(), path, isForHost ? "" : host));

@@ -49,7 +49,8 @@ public final class LeaderTasks {
     public static SingleThreadExecutor startBacklogWatch(RaftNode node, CommandLog log, Supplier<TableQuota> quota) {
         SingleThreadExecutor thread = new SingleThreadExecutor("backlog");
         thread.every(
-                BacklogResumer.PAUSE_MILLIS, new BacklogResumer(node::latest, log::append, () -> leads(node), quota)::run);
+                BacklogResumer.PAUSE_MILLIS,
+                new BacklogResumer(node::latest, log::append, () -> leads(node), quota)::run);
         return thread;
     }
 

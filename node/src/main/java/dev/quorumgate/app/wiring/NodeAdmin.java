@@ -2,15 +2,15 @@ package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.MemberReportCollector;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;

@@ -5,10 +5,10 @@ import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.cluster.alarms.AlarmRegistry;
 import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
-import dev.quorumgate.cluster.alarms.HeapUsage;
-import dev.quorumgate.cluster.alarms.HeapMonitor;
-import dev.quorumgate.cluster.alarms.LeaderMonitor;
 import dev.quorumgate.cluster.alarms.FsyncMonitor;
+import dev.quorumgate.cluster.alarms.HeapMonitor;
+import dev.quorumgate.cluster.alarms.HeapUsage;
+import dev.quorumgate.cluster.alarms.LeaderMonitor;
 import dev.quorumgate.cluster.health.HealthMonitor;
 import dev.quorumgate.cluster.leader.LeaderControlLoop;
 import dev.quorumgate.cluster.leader.PushAdmission;
@@ -101,7 +101,8 @@ public final class NodeAlarms implements PeerNotifications {
 
         DiskSpaceMonitor.Owner owner = ownerOf(node, admission, supervisor, termination);
         disk = watches.opened(
-                "disk watch", DiskSpaceMonitor.start(self, config.storage(), config.storageReserveBytes(), board, owner));
+                "disk watch",
+                DiskSpaceMonitor.start(self, config.storage(), config.storageReserveBytes(), board, owner));
         accountFor(node, config, heapUse);
         heap = watches.opened(
                 "heap watch", HeapMonitor.start(heapUse, readsOf(node, condition.readMemory()), self, board));

@@ -2,12 +2,12 @@ package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.StopPermission;
-import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.gateway.telemetry.Readiness;

@@ -76,8 +76,8 @@ public final class ScheduledBackups {
 
     /** Starts the schedule. The node must have caught up with its cluster. */
     public Closeable start(DataDirectory.Identity identity) {
-        BackupDirectory directory =
-                new BackupDirectory(settings.directory(), identity.node(), identity.clusterId() + identity.incarnation());
+        BackupDirectory directory = new BackupDirectory(
+                settings.directory(), identity.node(), identity.clusterId() + identity.incarnation());
         SingleThreadExecutor worker = new SingleThreadExecutor("backups");
         worker.run(() -> check(directory));
         worker.every(atMostHalfAnInterval(CHECK_PERIOD).toMillis(), () -> check(directory));

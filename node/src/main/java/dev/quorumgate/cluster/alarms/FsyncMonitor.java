@@ -29,7 +29,8 @@ public final class FsyncMonitor implements Closeable {
     }
 
     /** Starts the watch. */
-    public static FsyncMonitor start(Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry board) {
+    public static FsyncMonitor start(
+            Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry board) {
         FsyncMonitor watch = new FsyncMonitor(statistics, self, board);
         watch.thread.every(CHECK_MILLIS, watch::check);
         return watch;

@@ -164,7 +164,8 @@ public final class HeapMonitor implements Closeable {
     /** Starts to watch the heap of this process. */
     public static HeapMonitor start(Contents contents, Reads reads, String self, AlarmRegistry board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
-        HeapMonitor watch = new HeapMonitor(heap::usedBytes, contents, heap.maxBytes(), heap::collect, reads, self, board);
+        HeapMonitor watch =
+                new HeapMonitor(heap::usedBytes, contents, heap.maxBytes(), heap::collect, reads, self, board);
         watch.thread.every(watch::periodMillis, watch::check);
         return watch;
     }

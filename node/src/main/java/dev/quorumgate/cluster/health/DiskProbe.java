@@ -64,9 +64,10 @@ final class DiskProbe implements Closeable {
             file.force(false);
             failure = Optional.empty();
         } catch (IOException e) {
-            failure = directory.toFile().getTotalSpace() > 0 && directory.toFile().getUsableSpace() < FULL_BYTES
-                    ? Optional.empty()
-                    : Optional.of("it cannot write to '" + directory + "': " + FileFailure.describe(e));
+            failure =
+                    directory.toFile().getTotalSpace() > 0 && directory.toFile().getUsableSpace() < FULL_BYTES
+                            ? Optional.empty()
+                            : Optional.of("it cannot write to '" + directory + "': " + FileFailure.describe(e));
         } finally {
             long took = System.nanoTime() - begun;
             long before = latencyNanos;

@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.health;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.FencingState.Impairment;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.reports.MemberStatus;

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.health;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.FencingState.Impairment;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.storage.directory.NodeId;

@@ -21,7 +21,8 @@ import java.util.function.Predicate;
  *
  * @param silent for each member without a report, the reason
  */
-public record ClusterView(ClusterConfiguration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
+public record ClusterView(
+        ClusterConfiguration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
     /** The prefix of the reason for rejecting pushes without a quorum. The CLI of any version recognizes it. */
     public static final String NO_MAJORITY = "no majority";
 
@@ -72,7 +73,8 @@ public record ClusterView(ClusterConfiguration configuration, Map<NodeId, NodeRe
                                         : String.valueOf(Futures.cause(failure).getMessage()))))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(done -> responses.stream().map(CompletableFuture::join).toList());
+                .thenApply(
+                        done -> responses.stream().map(CompletableFuture::join).toList());
     }
 
     private static ClusterConfiguration newest(ClusterConfiguration known, List<Response> responses) {
@@ -90,7 +92,8 @@ public record ClusterView(ClusterConfiguration configuration, Map<NodeId, NodeRe
         for (List<Response> responses : List.of(first, second)) {
             for (Response response : responses) {
                 response.report.ifPresentOrElse(
-                        report -> reports.put(response.id, report), () -> silent.put(response.id, response.silentBecause));
+                        report -> reports.put(response.id, report),
+                        () -> silent.put(response.id, response.silentBecause));
             }
         }
         return new ClusterView(configuration, reports, silent);

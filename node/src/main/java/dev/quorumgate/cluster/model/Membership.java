@@ -21,7 +21,8 @@ public interface Membership {
      *     MemberUnreachableException} if a new member receives nothing, or {@link NodeException} if more than one voter differs,
      *     or if Raft refuses, with its text
      */
-    CompletableFuture<Long> change(ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress);
+    CompletableFuture<Long> change(
+            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress);
 
     /**
      * The progress of a change.

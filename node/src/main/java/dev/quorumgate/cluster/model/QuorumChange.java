@@ -16,7 +16,8 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
     }
 
     /** Compares two configurations. */
-    public static QuorumChange of(ClusterConfiguration before, ClusterConfiguration after, Predicate<NodeId> isHealthy) {
+    public static QuorumChange of(
+            ClusterConfiguration before, ClusterConfiguration after, Predicate<NodeId> isHealthy) {
         return new QuorumChange(
                 QuorumSafety.of(before.voters(), isHealthy),
                 QuorumSafety.of(after.voters(), isHealthy),

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.peer;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.proto.peer.GreetReply;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package dev.quorumgate.cluster.peer;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RejoinInstructions;
 import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.proto.peer.GreetReply;
-import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.BootstrapIds;
+import dev.quorumgate.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -123,13 +123,14 @@ public final class InitialBootstrap {
             return self.clusterId(); // it is in the snapshot, and 'backup restore' printed it
         }
         Optional<GreetReply> member = responses.values().stream()
-                .filter(response ->
-                        response.getStage() == GreetReply.Stage.MEMBER || response.getStage() == GreetReply.Stage.CONFIRMED)
+                .filter(response -> response.getStage() == GreetReply.Stage.MEMBER
+                        || response.getStage() == GreetReply.Stage.CONFIRMED)
                 .findFirst();
         if (member.isPresent()) {
             return member.get().getClusterId(); // the cluster is running already
         }
-        if (responses.values().stream().anyMatch(response -> response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
+        if (responses.values().stream()
+                .anyMatch(response -> response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
             return self.greetingId(); // one of the members has an older version, which knows no other id
         }
         SortedMap<String, String> directories = new TreeMap<>(Map.of(self.node(), self.incarnation()));
@@ -191,7 +192,8 @@ public final class InitialBootstrap {
                                         ? "'" + asked.name() + "' at " + asked.adminAddress()
                                                 + " belongs to a cluster that was bootstrapped without this data directory"
                                         : "member '" + self + "' is known to '" + asked.name()
-                                                + "' with a different data directory (" + response.getIncarnation() + ")")
+                                                + "' with a different data directory (" + response.getIncarnation()
+                                                + ")")
                                 + ". A member that lost its data must not vote again under its old name. Put the old data directory back, or replace the member: "
                                 + RejoinInstructions.steps(self, asked.adminAddress())
                                 + ". If that is the address of another cluster, correct --cluster.initial-members. If this cluster has never worked, empty the data directories of all members");

@@ -172,7 +172,8 @@ public final class PeerClient implements PeerLink {
                 .setLeaderTerm(term)
                 .setLeaderless(leaderless.map(NodeId::toString).orElse(""));
         // Without this, a call to a node that has just been restarted would fail at once with the old connection.
-        CompletableFuture<NodeReport> response = report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
+        CompletableFuture<NodeReport> response =
+                report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
         // The name may have moved, even if another node answers at the old address.
         Futures.whenDone(
                 response,

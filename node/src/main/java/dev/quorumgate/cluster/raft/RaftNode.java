@@ -1,22 +1,22 @@
 package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.FencingState;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.FencingState;
 import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
-import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.PeerRequests;
@@ -249,7 +249,8 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
             // The check unpacks the entry. If this heap has no room for that, the leader refuses the entry anyway.
             if (proposal.unpackedBytes()
                     <= Math.max(
-                            settings.entryBytesMax(), HeapBudgets.ofThisProcess().unpackedBytesMax())) {
+                            settings.entryBytesMax(),
+                            HeapBudgets.ofThisProcess().unpackedBytesMax())) {
                 CommandCodec.check(proposal.entry());
             }
         } catch (IOException e) {
@@ -395,7 +396,8 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
 
     /** The members that this node knows. */
     public ClusterConfiguration configuration() {
-        ClusterConfiguration known = running().map(raft -> raft.division.members()).orElse(ClusterConfiguration.NONE);
+        ClusterConfiguration known =
+                running().map(raft -> raft.division.members()).orElse(ClusterConfiguration.NONE);
         // A node that waits to be added runs Ratis in a group of its own.
         boolean isWaiting = known.index() < 0 && settings.joinState() == RaftSettings.JoinState.JOINING;
         return isWaiting ? ClusterConfiguration.NONE : known;

@@ -11,12 +11,12 @@ import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.ratis.RatisProperties;
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
-import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.AppendReplyInterceptor;
-import dev.quorumgate.cluster.raft.workaround.RatisNameResolver;
-import dev.quorumgate.cluster.raft.workaround.VoteFileRepair;
+import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.RaftPortFilter;
+import dev.quorumgate.cluster.raft.workaround.RatisNameResolver;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
+import dev.quorumgate.cluster.raft.workaround.VoteFileRepair;
 import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
 import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -132,7 +132,8 @@ final class RatisStarter {
             VoteFileRepair.repair(
                     settings,
                     group,
-                    OfflineRaftStorage.in(settings.storage(), clusterId.toString()).lastTerm());
+                    OfflineRaftStorage.in(settings.storage(), clusterId.toString())
+                            .lastTerm());
         }
         RatisStarter start = new RatisStarter(clusterId, settings, stateMachines, participation, largest);
         if (start.mayVote()) {

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.recovery;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.logfile.RaftStorageInitializer;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Command;
@@ -79,7 +79,8 @@ public final class BackupRestorer {
      *
      * @param node the name in {@code members} for which the directory is
      */
-    public static BackupRestorer among(Path file, Path storage, String node, InitialMembers members) throws IOException {
+    public static BackupRestorer among(Path file, Path storage, String node, InitialMembers members)
+            throws IOException {
         BackupFile.Verified backup = BackupFile.verified(file);
         String name = "quorumgate restored " + backup.facts().sha256() + " " + members.canonical();
         UUID clusterId = members.all().size() == 1

@@ -22,7 +22,8 @@ public final class DataIntegrityCheck {
             return; // the node waits to join, and has no data
         }
         LogCheck.dryRun(directory.path(), identity.clusterId(), identity.id());
-        LogReplay replay = LogReplay.of(OfflineRaftStorage.in(directory.path(), identity.clusterId()), identity.clusterId());
+        LogReplay replay =
+                LogReplay.of(OfflineRaftStorage.in(directory.path(), identity.clusterId()), identity.clusterId());
         if (!replay.damage().isEmpty()) {
             throw new IOException(replay.damage().get(0) + ". " + DataLayout.SNAPSHOT_REMEDY);
         }

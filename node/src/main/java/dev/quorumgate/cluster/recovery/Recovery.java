@@ -112,7 +112,8 @@ public final class Recovery {
         Path checkpoint = directory().resolve("recovering");
         Path unfinished = exchange.beside(".recovered.qgb.part");
         WorkingCopy.delete(checkpoint);
-        LogReplay replay = plan.best().faults().isEmpty() ? LogReplay.of(raft, clusterId) : LogReplay.storable(raft, clusterId);
+        LogReplay replay =
+                plan.best().faults().isEmpty() ? LogReplay.of(raft, clusterId) : LogReplay.storable(raft, clusterId);
         try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
             requireAsPlanned(replay);
             replay.checkpoint(checkpoint);

@@ -78,7 +78,8 @@ public final class RecoverySources implements Closeable {
     public RecoveryPlan plan() throws IOException {
         List<DirectorySummary> surveys = new ArrayList<>();
         for (DataDirectory directory : directories) {
-            DataDirectory.Identity identity = directory.identity()
+            DataDirectory.Identity identity = directory
+                    .identity()
                     .orElseThrow(() -> new IOException(
                             "'" + directory.path() + "' is not a data directory: it does not name its node"));
             surveys.add(DirectorySummary.of(directory.path(), identity));

@@ -1,7 +1,7 @@
 package dev.quorumgate.common.grpc;
 
-import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
+import dev.quorumgate.common.tls.MutualTls;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;

@@ -129,8 +129,8 @@ public final class ReloadingTls implements Closeable {
         Credentials credentials = PemFiles.credentials(files.certificate(), files.key());
         PeerTrustManager.CaFile trusted = PeerTrustManager.CaFile.read(files.caCerts());
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
-        Supplier<CertificateChain> next = () ->
-                CertificateChain.of(credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
+        Supplier<CertificateChain> next = () -> CertificateChain.of(
+                credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
         Instant start = next.get().start();
         if (start.isAfter(Instant.now())) {
             watcher.reloadAt(start);

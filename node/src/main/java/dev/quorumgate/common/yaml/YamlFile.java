@@ -25,7 +25,8 @@ public final class YamlFile {
     private YamlFile() {}
 
     /** The mapping at the top of the file. Empty if the file is empty, or if it has something else, which is a mistake. */
-    public static Optional<YamlMapping> root(String text, Path file, String exampleKey, ValidationErrors<SourcePosition> problems) {
+    public static Optional<YamlMapping> root(
+            String text, Path file, String exampleKey, ValidationErrors<SourcePosition> problems) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(NESTING_MAX);
         try {
@@ -36,10 +37,13 @@ public final class YamlFile {
             if (node instanceof MappingNode mapping) {
                 return Optional.of(new YamlMapping(file, mapping, problems));
             }
-            problems.add(SourcePosition.of(file, node.getStartMark()), "expected a mapping, such as '" + exampleKey + ":'");
+            problems.add(
+                    SourcePosition.of(file, node.getStartMark()), "expected a mapping, such as '" + exampleKey + ":'");
         } catch (MarkedYAMLException e) {
             problems.add(
-                    e.getProblemMark() == null ? SourcePosition.beginOf(file) : SourcePosition.of(file, e.getProblemMark()),
+                    e.getProblemMark() == null
+                            ? SourcePosition.beginOf(file)
+                            : SourcePosition.of(file, e.getProblemMark()),
                     "this is not valid YAML: " + reason(e));
         } catch (ReaderException e) {
             problems.add(

@@ -123,7 +123,8 @@ public final class YamlMapping {
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
             String key = entry.getKey();
             if (!keys.contains(key)) {
-                problems.add(entry.getValue().key, YamlValueFormatter.shown(key) + " is unknown; expected one of " + keys);
+                problems.add(
+                        entry.getValue().key, YamlValueFormatter.shown(key) + " is unknown; expected one of " + keys);
                 isValid = false;
             } else if (entry.getValue().value instanceof ScalarNode value
                     && (value.getTag().equals(Tag.NULL) || value.getValue().isEmpty())) {
@@ -172,7 +173,9 @@ public final class YamlMapping {
     public void refuseOthers() {
         entries.forEach((key, entry) -> {
             if (!known.contains(key)) {
-                problems.add(entry.key(), YamlValueFormatter.shown(key) + " is unknown; " + YamlValueFormatter.guess(key, known));
+                problems.add(
+                        entry.key(),
+                        YamlValueFormatter.shown(key) + " is unknown; " + YamlValueFormatter.guess(key, known));
             }
         });
     }

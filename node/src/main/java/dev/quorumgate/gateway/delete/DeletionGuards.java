@@ -6,8 +6,8 @@ import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
@@ -112,6 +112,9 @@ final class DeletionGuards {
 
     static boolean hidesAny(Permissions permissions, StateView view) {
         return !permissions.mayAll(Permission.SCRAPE)
-                && view.byKey().filter(key -> !permissions.may(Permission.SCRAPE, key)).size() > 0;
+                && view.byKey()
+                                .filter(key -> !permissions.may(Permission.SCRAPE, key))
+                                .size()
+                        > 0;
     }
 }

@@ -12,8 +12,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
@@ -201,7 +201,8 @@ public final class DeletionService {
                 .min();
     }
 
-    public SeriesQuery.Found previewSeries(Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
+    public SeriesQuery.Found previewSeries(
+            Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
         Permissions permissions = client.permissions(view);
         StateView deletable = AccessControl.permitted(permissions, view, Permission.DELETE);
         AccessControl.refuse(permissions.denial(Permission.DELETE, query.key()));

@@ -3,8 +3,8 @@ package dev.quorumgate.gateway.delete;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +38,9 @@ final class RetiredKeys {
 
     /** Returns those that the client may delete and scrape. */
     List<GroupingKey> visible() {
-        return seen.stream().filter(key -> permissions.may(Permission.DELETE, key)).toList();
+        return seen.stream()
+                .filter(key -> permissions.may(Permission.DELETE, key))
+                .toList();
     }
 
     /** Returns those that the client may delete. */
@@ -48,7 +50,9 @@ final class RetiredKeys {
             keys.addAll(judgeFor(view, Permissions.of(Permission.SCRAPE, permissions.selectors(Permission.DELETE)))
                     .keysOf(request.job(), address));
         }
-        return keys.stream().filter(key -> permissions.may(Permission.DELETE, key)).toList();
+        return keys.stream()
+                .filter(key -> permissions.may(Permission.DELETE, key))
+                .toList();
     }
 
     /** Returns why some of the groups have to stay; empty if none has to. */

@@ -138,7 +138,8 @@ final class ActiveFailures {
 
     /** Returns how often a check has failed lately, if it does so again and again. */
     static Optional<Job.Flaky> flaky(CheckRuns check) {
-        for (List<RunResult> runs : check.policy().failAfter() == 1 ? failedSeries(check) : List.<List<RunResult>>of()) {
+        for (List<RunResult> runs :
+                check.policy().failAfter() == 1 ? failedSeries(check) : List.<List<RunResult>>of()) {
             List<Boolean> latestFirst = new ArrayList<>();
             for (int i = runs.size() - 1; i >= 0 && latestFirst.size() < RECENT_RUNS; i--) {
                 if (i == runs.size() - 1 || !isRetry(runs.get(i + 1), runs.get(i), check.policy())) {

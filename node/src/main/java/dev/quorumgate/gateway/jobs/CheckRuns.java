@@ -68,8 +68,8 @@ final class CheckRuns {
     }
 
     private void add(GroupRuns group, PingHistory.Start start) {
-        Duration limit =
-                job.ledger().runLimit(group.key(), group.pings(), policy().ofPings(), job.rules(), SelectorMatcher.DIRECT);
+        Duration limit = job.ledger()
+                .runLimit(group.key(), group.pings(), policy().ofPings(), job.rules(), SelectorMatcher.DIRECT);
         long deadline = start.timeNanos() + limit.toNanos();
         if (nowNanos > deadline) {
             timedReports.add(group.report(
@@ -77,7 +77,8 @@ final class CheckRuns {
                     0,
                     start.timeNanos(),
                     start.host(),
-                    FailureCause.unfinished(group.key(), start, limit, group.pings().log())));
+                    FailureCause.unfinished(
+                            group.key(), start, limit, group.pings().log())));
         } else if (group.presence() != GroupRuns.Presence.DELETED
                 && group.pings()
                         .running()
@@ -103,9 +104,11 @@ final class CheckRuns {
                                         .first(group.key(), Rule::lastSuccess, SelectorMatcher.DIRECT)
                                         .orElseThrow() + " contains no success timestamp")
                 : unsuccessfulFrom
-                        .map(any -> FailureCause.ofGauge(group, "its last success was at " + Instant.ofEpochSecond(seconds)))
+                        .map(any -> FailureCause.ofGauge(
+                                group, "its last success was at " + Instant.ofEpochSecond(seconds)))
                         .orElse(null);
-        return runs.report(RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
+        return runs.report(
+                RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
     }
 
     /** @param followsPrevious false among old groups, of which only some are known */

@@ -63,7 +63,9 @@ record GroupPolicy(
                 previous = Objects.equals(facts, previous) ? previous : facts;
                 all.add(previous);
                 plainUntil = Objects.equals(previous, PLAIN)
-                        ? Math.min(plainUntil, OverduePrefilter.overdueAt(leaf.value(i).pace()))
+                        ? Math.min(
+                                plainUntil,
+                                OverduePrefilter.overdueAt(leaf.value(i).pace()))
                         : 0;
             }
             known = new OfLeaf(rules.version(), all, plainUntil);

@@ -147,7 +147,8 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
             lastFailure = run.isFailure() ? run.timeNanos() : lastFailure;
         }
         for (Run run : pings().ended()) {
-            reports.add(report(RunResult.Source.PING, run, run.timeNanos() == lastFailure ? pings().output() : "", true));
+            reports.add(
+                    report(RunResult.Source.PING, run, run.timeNanos() == lastFailure ? pings().output() : "", true));
         }
         for (Run run : group.runs().processes().runs()) {
             if (!ProcessHistory.isOpen(run, nowNanos)) {
@@ -218,7 +219,8 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         return report(source, start, timeNanos, "", fault);
     }
 
-    RunResult report(RunResult.Source source, long startNanos, long timeNanos, String host, @Nullable FailureCause fault) {
+    RunResult report(
+            RunResult.Source source, long startNanos, long timeNanos, String host, @Nullable FailureCause fault) {
         return new RunResult(
                 source, key(), startNanos, timeNanos, host, fault, fault == null || presence != Presence.DELETED);
     }

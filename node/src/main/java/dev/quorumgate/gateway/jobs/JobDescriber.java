@@ -232,7 +232,8 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
                 .flatMap(known -> known.checks().size() > 1 && check.policy().isShared()
                         ? ExpectedRun.stated(List.of(check), true)
                         : Optional.of(known));
-        return new RunTimeline(List.of(check), RunTimeline.historyOf(check), expected.flatMap(this::shown), verdict.now())
+        return new RunTimeline(
+                        List.of(check), RunTimeline.historyOf(check), expected.flatMap(this::shown), verdict.now())
                 .ofCheck();
     }
 

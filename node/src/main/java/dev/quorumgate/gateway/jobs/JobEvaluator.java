@@ -97,7 +97,8 @@ public final class JobEvaluator {
         if (largest != null && largest.facts().name().equals(job)) {
             return largest;
         }
-        JobEvaluation verdict = new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllGone= */ false), now);
+        JobEvaluation verdict =
+                new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllGone= */ false), now);
         if (largest == null
                 || verdict.facts().counts().stored() > largest.facts().counts().stored()) {
             largest = verdict;

@@ -57,8 +57,7 @@ public final class JobList {
         Map<Job.State, TopK<Place>> heads = new EnumMap<>(Job.State.class);
         forEach(judge, isWanted, (state, place) -> {
             counts.merge(state, 1, Integer::sum);
-            heads.computeIfAbsent(state, any -> new TopK<>(order, HEAD_LENGTH))
-                    .offer(place);
+            heads.computeIfAbsent(state, any -> new TopK<>(order, HEAD_LENGTH)).offer(place);
         });
         return new JobList(judge, isWanted, order, counts, heads);
     }

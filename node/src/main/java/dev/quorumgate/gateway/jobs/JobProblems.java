@@ -46,7 +46,8 @@ public record JobProblems(
         TopK<Map.Entry<String, Duration>> overdue = new TopK<>(
                 Map.Entry.<String, Duration>comparingByValue().thenComparing(Map.Entry.comparingByKey()), JOBS_MAX);
         TopK<FailureCause> failing = new TopK<>(
-                Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key), JOBS_MAX);
+                Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key),
+                JOBS_MAX);
         judge.reader()
                 .glance(
                         /* onlyProblems= */ true, (job, plainState, lastRunNanos) -> {

@@ -8,15 +8,15 @@ import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Placeholders;
+import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -112,7 +112,8 @@ final class JobReader {
                 if (glance == null
                         || !(continues || glance.job().equals(leaf.key(i).job()))) {
                     finish(glance, others, visitor);
-                    glance = new JobStateFastPath(leaf.key(i).job(), known.facts().get(i), silence);
+                    glance = new JobStateFastPath(
+                            leaf.key(i).job(), known.facts().get(i), silence);
                     unseen.remove(glance.job());
                     if (glance.job().equals(passedOver)) {
                         others.put(passedOver, true);
@@ -171,14 +172,18 @@ final class JobReader {
 
     JobSnapshot read(String job, int checksMax, boolean withAllGone) {
         List<GroupRuns> groups = new ArrayList<>();
-        RelevantGroupSelector.Counts counts = sample(job, checksMax, withAllGone).finish(groups);
+        RelevantGroupSelector.Counts counts =
+                sample(job, checksMax, withAllGone).finish(groups);
         RunLabels runLabels = new RunLabels(groups);
         Optional<Job.Description> ofJob = settingsOfJob(job);
         List<Check> checks = new ArrayList<>();
         runLabels.byAddress(groups).forEach((address, members) -> checks.add(Check.of(address, members, ofJob, rules)));
         checks.sort(Comparator.comparing(check -> check.key().labels()));
         checks.addAll(awaited(job, checks));
-        return facts(job, checks, runLabels.joinsGroups() ? new RelevantGroupSelector.Counts(counts.stored(), 0, 0) : counts);
+        return facts(
+                job,
+                checks,
+                runLabels.joinsGroups() ? new RelevantGroupSelector.Counts(counts.stored(), 0, 0) : counts);
     }
 
     /** Returns a job as if it had only this group, and the refusal from before a ping or a restore created it. */

@@ -72,7 +72,8 @@ final class JobStateFastPath {
     }
 
     /** Returns null if it takes a verdict. */
-    Job.@Nullable State state(List<JobPolicyFactory.Naming> naming, Function<String, Optional<DueTime>> learnedDue, Instant now) {
+    Job.@Nullable State state(
+            List<JobPolicyFactory.Naming> naming, Function<String, Optional<DueTime>> learnedDue, Instant now) {
         JobPolicy policy = facts.policy();
         for (JobPolicyFactory.Naming rule : naming) {
             isPlain &= rule.policy().plan().equals(policy.plan());

@@ -88,8 +88,8 @@ final class RunTimeline {
     static Optional<PushHistory> historyOf(CheckRuns check) {
         boolean isComplete = check.check().groups().size() > 1
                 || check.reports().stream()
-                        .anyMatch(report ->
-                                report.source() == RunResult.Source.PING || report.source() == RunResult.Source.PROCESS);
+                        .anyMatch(report -> report.source() == RunResult.Source.PING
+                                || report.source() == RunResult.Source.PROCESS);
         return isComplete
                 ? Placeholders.history(check.reports().stream()
                         .map(report -> seconds(report.timeNanos()))
@@ -185,7 +185,8 @@ final class RunTimeline {
         place(
                 check,
                 Stream.of(
-                                RunResult.runs(bySource.getOrDefault(RunResult.Source.PROCESS, List.of()), check.policy()),
+                                RunResult.runs(
+                                        bySource.getOrDefault(RunResult.Source.PROCESS, List.of()), check.policy()),
                                 bySource.getOrDefault(RunResult.Source.CONDITION, List.of()),
                                 bySource.getOrDefault(RunResult.Source.REFUSAL, List.of()))
                         .flatMap(List::stream)
@@ -235,7 +236,8 @@ final class RunTimeline {
             // A container from an earlier run is a replica, and no retry.
             long firstRun = seconds(firstRuns.getOrDefault(report.key(), 0L));
             boolean isReplica = firstRun != 0 && firstRun < burst.first && !Objects.equals(report.key(), previousKey);
-            boolean isNewRun = !isReplica && (report.source() == RunResult.Source.PING || report.isFailure() != hasFailed);
+            boolean isNewRun =
+                    !isReplica && (report.source() == RunResult.Source.PING || report.isFailure() != hasFailed);
             position = burst.first != previous ? 0 : position + (isNewRun ? 1 : 0);
             previousKey = report.key();
             previous = burst.first;

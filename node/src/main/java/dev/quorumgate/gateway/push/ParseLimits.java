@@ -76,7 +76,8 @@ final class ParseLimits {
                 T parsed = parser.get();
                 if (share.wasShort()) { // the parser of an export keeps refusals in its result
                     throw new RequestException(
-                            RefusalReason.UNAVAILABLE, "other requests are using the memory reserved for request bodies");
+                            RefusalReason.UNAVAILABLE,
+                            "other requests are using the memory reserved for request bodies");
                 }
                 return parsed;
             }

@@ -25,8 +25,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LimitExceededException;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushCommands;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
@@ -256,7 +256,8 @@ public final class PushService {
 
     private Command commandOfPart(Client client, Permissions permissions, MultiPushItem part, ParseLimits.Usage usage) {
         // The right comes first, so that no other refusal is listed under the job of somebody else.
-        RefusedPush.keyOf(part.labels()).ifPresent(key -> AccessControl.refuse(permissions.denial(Permission.PUSH, key)));
+        RefusedPush.keyOf(part.labels())
+                .ifPresent(key -> AccessControl.refuse(permissions.denial(Permission.PUSH, key)));
         Push push = part.checked(settings.names());
         usage.take(part.body().length);
         return command(client, push, PushBody.of(part.body()), usage);

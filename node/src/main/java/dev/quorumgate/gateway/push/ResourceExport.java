@@ -92,7 +92,8 @@ final class ResourceExport {
 
     /** Appends the commands. The future fails with {@link RequestException} if the sender has to repeat the export. */
     CompletableFuture<ExportResult> store(Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<ExportResult> all = CompletableFuture.completedFuture(refusing(RefusalReason.MALFORMED, refused, 0));
+        CompletableFuture<ExportResult> all =
+                CompletableFuture.completedFuture(refusing(RefusalReason.MALFORMED, refused, 0));
         for (Command.Export command : commands) {
             long size = command.metrics().stream()
                     .mapToLong(metric -> metric.family().metricCount())

@@ -14,7 +14,8 @@ import java.util.Optional;
  *
  * @param job name of the only job; empty for all
  */
-public record JobQuery(String job, SearchQuery search, Optional<Job.State> state, JobOrder order, long offset, long limit) {
+public record JobQuery(
+        String job, SearchQuery search, Optional<Job.State> state, JobOrder order, long offset, long limit) {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
 

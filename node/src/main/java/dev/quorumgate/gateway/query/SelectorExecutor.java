@@ -27,7 +27,8 @@ final class SelectorExecutor {
         }
     }
 
-    private static synchronized void retain(List<Group> groups, Selection selection) throws SelectorTooExpensiveException {
+    private static synchronized void retain(List<Group> groups, Selection selection)
+            throws SelectorTooExpensiveException {
         int kept = 0;
         for (int i = 0; i < groups.size(); i++) {
             if (selection.chooses(groups.get(i).key())) {

@@ -1,11 +1,11 @@
 package dev.quorumgate.gateway.request;
 
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +36,9 @@ public final class AccessControl {
     public static ClusterView permitted(Permissions client, ClusterView members) {
         return client.mayAll(Permission.SCRAPE)
                 ? members
-                : members.withRefusedPushes(push ->
-                        push.key().filter(key -> client.may(Permission.SCRAPE, key)).isPresent());
+                : members.withRefusedPushes(push -> push.key()
+                        .filter(key -> client.may(Permission.SCRAPE, key))
+                        .isPresent());
     }
 
     /**

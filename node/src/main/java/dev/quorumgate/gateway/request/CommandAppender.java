@@ -2,14 +2,14 @@ package dev.quorumgate.gateway.request;
 
 import dev.quorumgate.cluster.log.CommandAbandonedException;
 import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.common.concurrent.PauseDetector;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.gateway.audit.CommandAudit;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -68,7 +68,8 @@ public record CommandAppender(CommandLog log, PauseDetector pauses, Duration hel
         BooleanSupplier isGone = client.isGone();
         Client.Waited waited = client.waited().get();
         if (client.isOperator() || !pauses.endedWithin(AFTER_A_PAUSE)) {
-            SuspendAwareInstant begun = SuspendAwareInstant.now().minus(waited.forTurn().plus(waited.forMemory()));
+            SuspendAwareInstant begun =
+                    SuspendAwareInstant.now().minus(waited.forTurn().plus(waited.forMemory()));
             return log.append(command, waited.forTurn(), () -> !begun.isPast(held) || !isGone.getAsBoolean());
         }
         Executor later =
@@ -85,13 +86,16 @@ public record CommandAppender(CommandLog log, PauseDetector pauses, Duration hel
                     ? "not stored by this attempt; for an aggregated group, retry only with the same Idempotency-Key: "
                     : "not stored, it is safe to send it again: ";
             return new RequestException(
-                    cause instanceof CommandAbandonedException ? RefusalReason.ABANDONED : RefusalReason.UNAVAILABLE, advice + why, cause);
+                    cause instanceof CommandAbandonedException ? RefusalReason.ABANDONED : RefusalReason.UNAVAILABLE,
+                    advice + why,
+                    cause);
         }
         if (cause instanceof StoreFullException) {
             return new RequestException(RefusalReason.NO_SPACE, "not stored: " + why, cause);
         }
         if (cause instanceof OutcomeUnknownException) {
-            return new RequestException(RefusalReason.OUTCOME_UNKNOWN, "may or may not have been stored: " + why, cause);
+            return new RequestException(
+                    RefusalReason.OUTCOME_UNKNOWN, "may or may not have been stored: " + why, cause);
         }
         if (cause instanceof CommandTooLargeException) {
             return new RequestException(

@@ -14,7 +14,8 @@ public record AuthenticationConfig(List<String> users, boolean asksForCertificat
     }
 
     public static AuthenticationConfig of(DiagnoseReply.Logins message) {
-        return new AuthenticationConfig(message.getUsersList(), message.getAsksForCertificates(), message.getVerifiesCertificates());
+        return new AuthenticationConfig(
+                message.getUsersList(), message.getAsksForCertificates(), message.getVerifiesCertificates());
     }
 
     public DiagnoseReply.Logins message() {

@@ -42,7 +42,10 @@ public final class RuleWarnings {
     }
 
     private static void checkUsers(
-            AccessUserCheck before, AccessUserCheck next, Map<String, AuthenticationConfig> logins, List<String> warnings) {
+            AccessUserCheck before,
+            AccessUserCheck next,
+            Map<String, AuthenticationConfig> logins,
+            List<String> warnings) {
         next.problems(logins).forEach(problem -> warnings.add(problem.sentence()));
         List<String> added = next.named().stream()
                 .filter(user -> !before.users().contains(user))

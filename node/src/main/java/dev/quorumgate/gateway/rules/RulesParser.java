@@ -1,10 +1,10 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.Utf8Length;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.yaml.SourcePosition;
-import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.common.yaml.YamlFile;
+import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
@@ -12,8 +12,8 @@ import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.rules.ScheduleSpec;
+import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,10 +161,15 @@ public final class RulesParser {
                 resourceLabels(entry),
                 list(entry, LEVELS, "metrics", RuleValueParser::metricPattern),
                 entry.text(MAX_DURATION).flatMap(RuleValueParser::interval),
-                entry.text(FAIL_AFTER).flatMap(text -> text.parsed(RuleValueParser::failures, RuleValueParser.FAILURES)),
+                entry.text(FAIL_AFTER)
+                        .flatMap(text -> text.parsed(RuleValueParser::failures, RuleValueParser.FAILURES)),
                 entry.text(LAST_SUCCESS).flatMap(RuleValueParser::metric),
                 labels(entry),
-                list(entry, RUN_LABELS, "labels", text -> text.parsed(RuleValueParser::runLabel, RuleValueParser.RUN_LABEL))
+                list(
+                                entry,
+                                RUN_LABELS,
+                                "labels",
+                                text -> text.parsed(RuleValueParser::runLabel, RuleValueParser.RUN_LABEL))
                         .map(names -> names.stream().distinct().sorted().toList()));
     }
 
@@ -223,7 +228,8 @@ public final class RulesParser {
         return entry.section(LABELS).map(section -> {
             List<Label> labels = new ArrayList<>();
             new TreeMap<>(section.texts())
-                    .forEach((name, text) -> RuleValueParser.alertLabel(name, text).ifPresent(labels::add));
+                    .forEach((name, text) ->
+                            RuleValueParser.alertLabel(name, text).ifPresent(labels::add));
             if (labels.size() > LIST_LENGTH_MAX) {
                 entry.refuse(LABELS, "expected at most " + LIST_LENGTH_MAX + " labels, got " + labels.size());
             }
@@ -248,8 +254,8 @@ public final class RulesParser {
                         .map(mode -> Map.of(Aggregation.OTHER_GAUGES, mode))
                         .orElse(Map.of());
         Map<String, GaugeMode> gauges = new TreeMap<>();
-        written.forEach(
-                (name, text) -> RuleValueParser.choice(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
+        written.forEach((name, text) ->
+                RuleValueParser.choice(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
         Set<String> dropped = oneOrMore(entry, DROP_LABELS).stream()
                 .flatMap(text -> RuleValueParser.droppedLabel(text).stream())
                 .collect(Collectors.toSet());

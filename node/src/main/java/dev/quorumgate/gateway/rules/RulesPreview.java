@@ -94,7 +94,8 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
         for (Effect effect : Effect.values()) {
             Predicate<Group> applies = switch (effect) {
                 case EXPIRES, LOSES_PUSH_TIME -> after::isDue;
-                case LOSES_SERIES -> group -> ExpiredSeriesFinder.of(group, after).count() > 0;
+                case LOSES_SERIES ->
+                    group -> ExpiredSeriesFinder.of(group, after).count() > 0;
                 case DENIED ->
                     group -> next.tooLong(group.key()).isPresent()
                             || !(next.access().isEmpty() || pushable.contains(group.key()));

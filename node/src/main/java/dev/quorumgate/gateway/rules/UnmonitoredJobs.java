@@ -58,7 +58,8 @@ public final class UnmonitoredJobs {
                 .ifPresent(any -> settings.add("the schedule of their rule"));
         rules.conditionsOf(key, SelectorMatcher.DIRECT)
                 .forEach(condition -> settings.add("the condition '" + condition.text() + "'"));
-        rules.first(key, Rule::lastSuccess, SelectorMatcher.DIRECT).ifPresent(any -> settings.add("their last_success"));
+        rules.first(key, Rule::lastSuccess, SelectorMatcher.DIRECT)
+                .ifPresent(any -> settings.add("their last_success"));
         return settings;
     }
 }

@@ -53,7 +53,8 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyInd
 
     /** Returns whether OpenMetrics allows the values. */
     boolean isAllowedInOpenMetrics() {
-        return !OpenMetricsRules.restrictValues(pushed.map(FamilyIndexEntry::name).orElse(name), type())
+        return !OpenMetricsRules.restrictValues(
+                        pushed.map(FamilyIndexEntry::name).orElse(name), type())
                 || (own.map(family -> OpenMetricsRules.allowValues(family, type()))
                                 .orElse(true)
                         && allBlocksMatch(ScrapeBlock::isAllowedInOpenMetrics));

@@ -3,8 +3,8 @@ package dev.quorumgate.gateway.scrape;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.FamilyIndexEntry;
+import dev.quorumgate.state.view.StateView;
 import java.util.function.Predicate;
 
 /** Divides the families of a view into blocks. Each block exists only while it is visited. */

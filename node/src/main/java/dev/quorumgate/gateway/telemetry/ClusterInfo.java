@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.telemetry;
 
-import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;

@@ -31,7 +31,11 @@ final class HeapMetrics {
     }
 
     private static void byPart(
-            PrometheusRegistry registry, HeapUsage use, String name, String help, ToLongFunction<HeapUsage.Holder> value) {
+            PrometheusRegistry registry,
+            HeapUsage use,
+            String name,
+            String help,
+            ToLongFunction<HeapUsage.Holder> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)

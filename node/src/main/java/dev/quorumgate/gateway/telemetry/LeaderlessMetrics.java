@@ -33,7 +33,8 @@ final class LeaderlessMetrics {
                 .help("On a node without a leader: how long a member has not responded to this node.")
                 .labelNames("member")
                 .callback(callback -> {
-                    for (MemberStatus other : reports.snapshot(leaderless.get().orElse(ClusterConfiguration.NONE), self)) {
+                    for (MemberStatus other :
+                            reports.snapshot(leaderless.get().orElse(ClusterConfiguration.NONE), self)) {
                         other.silence()
                                 .ifPresent(silence -> callback.call(
                                         isReachable(other) ? 0 : silence.toMillis() / 1e3,

@@ -57,7 +57,8 @@ final class MetricSnapshotConverter {
 
     private MetricFamily family(MetricSnapshot snapshot) {
         if (snapshot instanceof CounterSnapshot counter) {
-            return family(snapshot, "_total", MetricType.COUNTER, counter.getDataPoints(), MetricSnapshotConverter::counter);
+            return family(
+                    snapshot, "_total", MetricType.COUNTER, counter.getDataPoints(), MetricSnapshotConverter::counter);
         } else if (snapshot instanceof GaugeSnapshot gauge) {
             return family(snapshot, "", MetricType.GAUGE, gauge.getDataPoints(), point -> gauge(point.getValue()));
         } else if (snapshot instanceof InfoSnapshot info) {
@@ -65,7 +66,8 @@ final class MetricSnapshotConverter {
         } else if (snapshot instanceof SummarySnapshot summary) {
             return family(snapshot, "", MetricType.SUMMARY, summary.getDataPoints(), MetricSnapshotConverter::summary);
         } else if (snapshot instanceof HistogramSnapshot histogram) {
-            return family(snapshot, "", MetricType.HISTOGRAM, histogram.getDataPoints(), MetricSnapshotConverter::histogram);
+            return family(
+                    snapshot, "", MetricType.HISTOGRAM, histogram.getDataPoints(), MetricSnapshotConverter::histogram);
         } else if (snapshot instanceof UnknownSnapshot unknown) {
             return family(snapshot, "", MetricType.UNTYPED, unknown.getDataPoints(), MetricSnapshotConverter::untyped);
         }

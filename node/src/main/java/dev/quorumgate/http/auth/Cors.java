@@ -102,7 +102,8 @@ public final class Cors {
      * that is not allowed, the page would see a failure, and a retry would count twice.
      */
     void check(Context ctx) {
-        String origin = allowedOrigin(ctx).orElseThrow(() -> new RequestException(RefusalReason.FORBIDDEN, notAllowed(ctx)));
+        String origin =
+                allowedOrigin(ctx).orElseThrow(() -> new RequestException(RefusalReason.FORBIDDEN, notAllowed(ctx)));
         if (origins.orElseThrow().names(origin)) {
             return;
         }

@@ -39,7 +39,8 @@ public final class GroupsV2 {
      * @param names rules by which paths are read, also in the other methods
      * @throws SelectorTooExpensiveException if the patterns of the query take too long
      */
-    public static JsonDocument list(StateView view, GroupQuery query, NameRules names) throws SelectorTooExpensiveException {
+    public static JsonDocument list(StateView view, GroupQuery query, NameRules names)
+            throws SelectorTooExpensiveException {
         GroupPage page = GroupPage.of(view, query);
         return JsonDocument.of(json -> {
             GroupsV2 groups = new GroupsV2(json, names);

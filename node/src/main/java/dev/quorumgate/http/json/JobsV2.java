@@ -23,7 +23,8 @@ public final class JobsV2 {
 
     private JobsV2() {}
 
-    public static JsonDocument jobs(StateView view, ClusterView members, JobQuery query, JobEvaluator judge, JobList jobs) {
+    public static JsonDocument jobs(
+            StateView view, ClusterView members, JobQuery query, JobEvaluator judge, JobList jobs) {
         Timestamps times = new Timestamps(ZoneOffset.UTC);
         return JsonDocument.of(json -> {
             json.writeStartObject();

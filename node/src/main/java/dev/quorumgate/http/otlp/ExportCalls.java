@@ -102,7 +102,8 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
             ServerCall<?, ?> call,
             QueueTicket ticket) {
         decision.denial().ifPresent(denial -> {
-            Status status = denial == RequestAuthenticator.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
+            Status status =
+                    denial == RequestAuthenticator.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
             throw status.withDescription(denial.text()).asRuntimeException();
         });
         return new Client(

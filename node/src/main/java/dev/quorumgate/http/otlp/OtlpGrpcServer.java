@@ -2,8 +2,8 @@ package dev.quorumgate.http.otlp;
 
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.auth.RequestAuthenticator;
 import dev.quorumgate.http.auth.MembershipHeaders;
+import dev.quorumgate.http.auth.RequestAuthenticator;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.server.TrustedProxies;

@@ -5,8 +5,8 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.push.HintHeader;
-import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.ErrorResponses;
+import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
@@ -42,6 +42,7 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
 
     /** Returns the handler for {@code traces} or {@code logs}. These are no refused pushes, because the metrics of their sender arrive. */
     public static Handler refusing(String signal) {
-        return ctx -> ErrorResponses.send(new RequestException(RefusalReason.NOT_FOUND, OtlpReceiver.onlyMetrics(signal)), ctx);
+        return ctx -> ErrorResponses.send(
+                new RequestException(RefusalReason.NOT_FOUND, OtlpReceiver.onlyMetrics(signal)), ctx);
     }
 }

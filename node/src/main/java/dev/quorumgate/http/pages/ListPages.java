@@ -9,12 +9,12 @@ import dev.quorumgate.gateway.query.JobSearch;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
-import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.GroupFilter;
 import dev.quorumgate.http.pages.view.GroupsPage;
 import dev.quorumgate.http.pages.view.JobPage;
 import dev.quorumgate.http.pages.view.JobsPage;
 import dev.quorumgate.http.pages.view.PageData;
+import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.Paging;
 import dev.quorumgate.http.pages.view.RefusedPage;
@@ -68,7 +68,8 @@ final class ListPages {
     void jobs(Context ctx, PageLayout frame, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         JobQuery query = JobQuery.of(parameters(ctx, "state", "sort", "order", "offset"));
-        JobList found = JobList.of(data.judge(), JobSearch.names(SearchQuery.of(search(ctx)), data.judge()), query.order());
+        JobList found =
+                JobList.of(data.judge(), JobSearch.names(SearchQuery.of(search(ctx)), data.judge()), query.order());
         JobsPage page = JobsPage.of(found, search(ctx), query, data);
         if (!PageResponse.isKnown(ctx, frame, data, List.of(page))) {
             PageResponse.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages;
 
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -11,13 +11,13 @@ import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.pages.view.DisplayFormat;
-import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.HealthSummary;
 import dev.quorumgate.http.pages.view.Notice;
 import dev.quorumgate.http.pages.view.PageData;
+import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.server.Requests;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import java.time.Duration;
@@ -92,7 +92,8 @@ public final class PageDataLoader {
         return read().thenCombine(cluster.survey().get(), (read, members) -> () -> {
             Permissions user = Requests.permissions(ctx, read.groups);
             StateView groups = AccessControl.permitted(user, read.groups, Permission.SCRAPE);
-            return new Seen(PageData.of(groups, AccessControl.permitted(user, members), user, Instant.now()), read.doubt);
+            return new Seen(
+                    PageData.of(groups, AccessControl.permitted(user, members), user, Instant.now()), read.doubt);
         });
     }
 
@@ -142,7 +143,8 @@ public final class PageDataLoader {
      * @param alarms of all members that have answered
      * @param refusal why pushes are refused, if they are
      */
-    PageLayout frame(Context ctx, PageLayout.Tab tab, Seen seen, NodeReport own, List<Alarm> alarms, Optional<String> refusal) {
+    PageLayout frame(
+            Context ctx, PageLayout.Tab tab, Seen seen, NodeReport own, List<Alarm> alarms, Optional<String> refusal) {
         List<Notice> notices = new ArrayList<>();
         readiness.brokenBecause().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
         notices.addAll(standing(seen));

@@ -1,8 +1,8 @@
 package dev.quorumgate.http.pages;
 
 import dev.quorumgate.gateway.scrape.Compression;
-import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.PageData;
+import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.scrape.AcceptEncoding;
 import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;

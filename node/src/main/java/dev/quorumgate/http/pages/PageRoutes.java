@@ -12,12 +12,12 @@ import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.pages.view.ClusterPage;
-import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.ManualPage;
+import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.StatusPage;
-import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.LinearizableReads;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.http.server.ServerLimits;
@@ -161,8 +161,8 @@ public final class PageRoutes {
                                 .filter(report -> !report.self().equals(own.self()))
                                 .flatMap(report -> report.alarms().stream()))
                 .toList();
-        PageLayout frame =
-                views.frame(ctx, PageLayout.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
+        PageLayout frame = views.frame(
+                ctx, PageLayout.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
         ClusterPage page = ClusterPage.of(cluster.id().get(), own, view, seen.isCurrent());
         PageResponse.send(ctx, 200, Pages.cluster(frame, page));
     }

@@ -90,7 +90,8 @@ public final class GroupingKeyPath {
         Map<String, String> labels = new TreeMap<>();
         addPairs(labels);
         if (job.isEmpty()) {
-            throw new RequestException(RefusalReason.MALFORMED, "job name is required\nthe value of job must not be empty");
+            throw new RequestException(
+                    RefusalReason.MALFORMED, "job name is required\nthe value of job must not be empty");
         }
         labels.put(GroupingKey.JOB, job); // another label of that name is ignored
         if (labels.size() > GroupingKey.LABELS_MAX) {
@@ -136,7 +137,8 @@ public final class GroupingKeyPath {
                     base64 ? fromBase64(value, valid -> "for label " + asText(written) + "=" + quote(value)) : value);
         }
         if (hasHole) {
-            throw new RequestException(RefusalReason.MALFORMED, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
+            throw new RequestException(
+                    RefusalReason.MALFORMED, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
         }
     }
 

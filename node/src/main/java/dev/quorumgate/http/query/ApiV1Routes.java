@@ -3,9 +3,9 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.MetricsV1;
 import dev.quorumgate.http.json.StatusV1;
-import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
+import dev.quorumgate.http.server.PlainResponse;
 import io.javalin.http.Context;
 import java.time.ZoneId;
 

@@ -108,7 +108,8 @@ public final class GroupRoutesV2 {
     }
 
     private static SearchQuery search(Parameters parameters) throws InvalidParameterException {
-        SearchQuery matchers = new SearchQuery(SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)), List.of());
+        SearchQuery matchers =
+                new SearchQuery(SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)), List.of());
         SearchQuery search = SearchQuery.of(parameters);
         if (!matchers.isEmpty() && !search.isEmpty()) {
             throw new InvalidParameterException(SearchQuery.PARAMETER, "use match or search, not both");

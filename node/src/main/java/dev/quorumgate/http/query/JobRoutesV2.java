@@ -16,8 +16,8 @@ import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.http.Context;
 import java.time.Instant;
@@ -78,7 +78,8 @@ public final class JobRoutesV2 {
         AccessControl.refuse(client.denialForAny(Permission.SCRAPE));
         ctx.future(() -> survey.get()
                 .thenAcceptAsync(
-                        members -> JsonResponse.send(ctx, JobsV2.refusedPushes(AccessControl.permitted(client, members), job)),
+                        members -> JsonResponse.send(
+                                ctx, JobsV2.refusedPushes(AccessControl.permitted(client, members), job)),
                         Requests.pool(ctx)));
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.JsonResponse;
+import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.http.Context;

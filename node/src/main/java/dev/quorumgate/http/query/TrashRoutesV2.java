@@ -35,7 +35,8 @@ public final class TrashRoutesV2 {
     }
 
     public void restore(Context ctx) throws InvalidParameterException {
-        Parameters parameters = QueryParameters.of(ctx, SearchQuery.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE, ALL);
+        Parameters parameters =
+                QueryParameters.of(ctx, SearchQuery.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE, ALL);
         TrashQuery query = TrashQuery.of(parameters);
         if (!parameters.isOn(ALL) && query.selectsAll()) {
             throw new InvalidParameterException(

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.scrape;
 
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
@@ -19,8 +19,8 @@ import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.http.server.ResponseLimiter;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.write.ExpositionFormat;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
@@ -64,7 +64,8 @@ public final class ScrapeHandler implements Handler {
     private final Duration maxStaleness;
     private final ResponseLimiter slots;
     private final ReadMemoryBudget memory;
-    private final ResponseLimiter nodeSlots = new ResponseLimiter(NODE_SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
+    private final ResponseLimiter nodeSlots =
+            new ResponseLimiter(NODE_SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
 
     /**
      * A handler.
@@ -100,7 +101,8 @@ public final class ScrapeHandler implements Handler {
         if (sections.equals(Set.of(NODE))) {
             // Nothing replicated is in it, and an operator needs it most when there is no majority.
             return CompletableFuture.runAsync(
-                    () -> PlainResponse.unchecked(() -> write(ctx, sections, reader.latest(), false)), Requests.pool(ctx));
+                    () -> PlainResponse.unchecked(() -> write(ctx, sections, reader.latest(), false)),
+                    Requests.pool(ctx));
         }
         return view().handleAsync(
                         (groups, failure) -> {
@@ -139,7 +141,8 @@ public final class ScrapeHandler implements Handler {
     private void write(Context ctx, Set<String> sections, StateView groups, boolean stale) throws IOException {
         Permissions client = Requests.permissions(ctx, groups);
         boolean isOfNode = sections.equals(Set.of(NODE));
-        AccessControl.refuse(isOfNode ? client.denialForAll(Permission.SCRAPE) : client.denialForAny(Permission.SCRAPE));
+        AccessControl.refuse(
+                isOfNode ? client.denialForAll(Permission.SCRAPE) : client.denialForAny(Permission.SCRAPE));
         try (ResponseLimiter.Slot slot = (isOfNode ? nodeSlots : slots).take(ctx)) {
             memory.hold(
                     groups,

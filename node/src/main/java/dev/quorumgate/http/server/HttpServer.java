@@ -2,10 +2,10 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.server.jetty.KeepAliveLimit;
-import dev.quorumgate.http.server.jetty.HeaderLimitingConnectionFactory;
-import dev.quorumgate.http.server.jetty.SocketActivationConnector;
 import dev.quorumgate.http.server.jetty.GracefulConnector;
+import dev.quorumgate.http.server.jetty.HeaderLimitingConnectionFactory;
+import dev.quorumgate.http.server.jetty.KeepAliveLimit;
+import dev.quorumgate.http.server.jetty.SocketActivationConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
@@ -250,7 +250,8 @@ public final class HttpServer implements Closeable {
     }
 
     private ConnectionFactory[] connectionFactories(HttpConfiguration http) {
-        HttpConnectionFactory http1 = new HeaderLimitingConnectionFactory(new HttpConfiguration(http), limits.headers());
+        HttpConnectionFactory http1 =
+                new HeaderLimitingConnectionFactory(new HttpConfiguration(http), limits.headers());
         return tls.map(each -> each.connectionFactories(http1)).orElseGet(() -> new ConnectionFactory[] {http1});
     }
 

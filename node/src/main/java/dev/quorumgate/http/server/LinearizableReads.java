@@ -1,13 +1,13 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -37,8 +37,8 @@ public final class LinearizableReads {
     public CompletableFuture<Void> answer(Context ctx, Use use) {
         return answerFromAll(
                 ctx,
-                (groups, out) ->
-                        use.of(AccessControl.permitted(Requests.permissions(ctx, groups), groups, Permission.SCRAPE), out));
+                (groups, out) -> use.of(
+                        AccessControl.permitted(Requests.permissions(ctx, groups), groups, Permission.SCRAPE), out));
     }
 
     /** Answers from the whole view, on a thread of the pool; fails with {@link RequestException} if there is no view, or no slot. */
@@ -47,7 +47,8 @@ public final class LinearizableReads {
                 .exceptionally(failure -> {
                     throw unavailable(Futures.cause(failure));
                 })
-                .thenAcceptAsync(groups -> PlainResponse.unchecked(() -> withSlot(ctx, groups, use)), Requests.pool(ctx));
+                .thenAcceptAsync(
+                        groups -> PlainResponse.unchecked(() -> withSlot(ctx, groups, use)), Requests.pool(ctx));
     }
 
     /** Begins a deletion or a restore from the whole view. The slot and the view are released before its result arrives. */

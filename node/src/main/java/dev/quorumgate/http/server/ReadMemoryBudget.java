@@ -2,8 +2,8 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
-import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.RetainedSizeEstimator;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;

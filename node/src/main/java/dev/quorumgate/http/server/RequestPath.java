@@ -52,7 +52,8 @@ public record RequestPath(String decoded) {
             int high = i + 2 < bytes.length ? Character.digit(bytes[i + 1], 16) : -1;
             int low = i + 2 < bytes.length ? Character.digit(bytes[i + 2], 16) : -1;
             if (high < 0 || low < 0) {
-                throw new RequestException(RefusalReason.MALFORMED, "400 Bad Request: malformed percent escape in the path");
+                throw new RequestException(
+                        RefusalReason.MALFORMED, "400 Bad Request: malformed percent escape in the path");
             }
             char c = (char) (high << 4 | low);
             decoded.append(c == '/' ? ENCODED_SLASH : c);

@@ -14,7 +14,11 @@ import java.time.Duration;
  * @param scrapes for the responses with pushed metrics
  */
 public record ServerLimits(
-        PushQueue pushes, MemoryBudget headers, RequestBodies bodies, ResponseLimiter scrapes, Connections connections) {
+        PushQueue pushes,
+        MemoryBudget headers,
+        RequestBodies bodies,
+        ResponseLimiter scrapes,
+        Connections connections) {
     static final int THREADS_MAX = 200;
 
     /** Fewer than there are threads, so that health checks and pushes find one. */

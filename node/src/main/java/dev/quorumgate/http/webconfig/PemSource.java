@@ -1,8 +1,8 @@
 package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.text.ValidationErrors;
-import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.BoundedFileReader;
+import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.yaml.SourcePosition;
 import java.io.IOException;
 import java.nio.file.Path;

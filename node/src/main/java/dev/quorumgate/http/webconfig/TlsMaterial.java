@@ -1,11 +1,11 @@
 package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.common.tls.CertificateChain;
 import dev.quorumgate.common.tls.ClientTrustManager;
 import dev.quorumgate.common.tls.Credentials;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
-import dev.quorumgate.common.tls.CertificateChain;
 import dev.quorumgate.common.yaml.SourcePosition;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;

@@ -2,9 +2,9 @@ package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.text.ValidationErrors;
-import dev.quorumgate.common.tls.FileWatcher;
 import dev.quorumgate.common.tls.BoundedFileReader;
 import dev.quorumgate.common.tls.CertificateChain;
+import dev.quorumgate.common.tls.FileWatcher;
 import dev.quorumgate.common.yaml.SourcePosition;
 import java.io.Closeable;
 import java.io.IOException;
@@ -182,13 +182,15 @@ public final class WebConfigFile implements Closeable {
      * A certificate outside its validity period never replaces a valid one, but new client CAs still apply, because they may revoke access. Without a valid
      * certificate, the new one is served: clients that skip verification accept it.
      */
-    private TlsMaterial keepValidCertificate(TlsMaterial loaded, PemSource source, ValidationErrors<SourcePosition> problems) {
+    private TlsMaterial keepValidCertificate(
+            TlsMaterial loaded, PemSource source, ValidationErrors<SourcePosition> problems) {
         if (state.tls().isEmpty()) {
             return loaded;
         }
         TlsMaterial current = state.tls().get();
         CertificateChain before = current.path();
-        CertificateChain next = CertificateChain.to(List.of(before.ca()), loaded.path().certificates());
+        CertificateChain next =
+                CertificateChain.to(List.of(before.ca()), loaded.path().certificates());
         Instant now = Instant.now();
         if (!before.isValidAt(now) || !next.ca().equals(before.ca())) {
             // Clients may trust a CA in the middle of either chain, so only the leaves are certain to matter.

@@ -1,11 +1,11 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.yaml.SourcePosition;
+import dev.quorumgate.common.yaml.YamlFile;
 import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.common.yaml.YamlValueFormatter;
-import dev.quorumgate.common.yaml.YamlFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,7 +76,8 @@ record WebConfigReader(ValidationErrors<SourcePosition> problems) {
             } else if (!HEADER_VALUE.matcher(text.value()).matches()) {
                 text.refuse("expected one line of ASCII characters");
             } else if (!allowed.isEmpty() && !text.value().isEmpty() && !allowed.contains(text.value())) {
-                text.refuse("expected " + String.join(" or ", allowed) + ", got " + YamlValueFormatter.shown(text.value()));
+                text.refuse(
+                        "expected " + String.join(" or ", allowed) + ", got " + YamlValueFormatter.shown(text.value()));
             } else if (!text.value().isEmpty()) {
                 headers.put(name, text.value());
             }

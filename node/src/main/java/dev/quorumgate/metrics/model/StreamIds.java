@@ -16,7 +16,6 @@ public record StreamIds(long sender, long id, long startNanos, long timeNanos) {
     public static StreamIds of(long resource, boolean isNamed, DataPointKey place) {
         long exact = place.startNanos();
         long start = Math.max(1, isNamed ? exact >> SAME_START_BITS << SAME_START_BITS : exact);
-        return new StreamIds(
-                Hash64.mix(resource, start), Hash64.mix(place.series(), exact), start, place.timeNanos());
+        return new StreamIds(Hash64.mix(resource, start), Hash64.mix(place.series(), exact), start, place.timeNanos());
     }
 }

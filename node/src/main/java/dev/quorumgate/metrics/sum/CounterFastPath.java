@@ -28,7 +28,8 @@ final class CounterFastPath {
 
     /** Returns the new totals; null if the push has a new series, an exemplar, or a number that needs a check. */
     static @Nullable MetricFamily add(MetricFamily stored, MetricFamily pushed, Increment.Origin origin) {
-        double totalMax = origin == Increment.Origin.LEGACY_PUSH ? Double.POSITIVE_INFINITY : CheckedArithmetic.COUNT_MAX;
+        double totalMax =
+                origin == Increment.Origin.LEGACY_PUSH ? Double.POSITIVE_INFINITY : CheckedArithmetic.COUNT_MAX;
         byte[] totals = stored.metrics().clone();
         MetricCursor old = new MetricCursor(totals);
         for (MetricCursor added = pushed.cursor(); added.nextMetric(); ) {

@@ -19,8 +19,8 @@ final class DistributionCheck {
         for (Bucket bucket : buckets) {
             if (Double.isNaN(bucket.getUpperBound())
                     || (last.hasUpperBound() && last.getUpperBound() == bucket.getUpperBound())) {
-                throw new NotAddableException(
-                        "the bound " + CheckedArithmetic.shown(bucket.getUpperBound()) + " is no number, or occurs twice");
+                throw new NotAddableException("the bound " + CheckedArithmetic.shown(bucket.getUpperBound())
+                        + " is no number, or occurs twice");
             }
             if (count(bucket) < count(last)) {
                 throw new NotAddableException("the buckets are not cumulative: " + shown(last) + ", but "
@@ -81,6 +81,7 @@ final class DistributionCheck {
     }
 
     private static String shown(Bucket bucket) {
-        return "le=\"" + CheckedArithmetic.shown(bucket.getUpperBound()) + "\" is " + CheckedArithmetic.shown(count(bucket));
+        return "le=\"" + CheckedArithmetic.shown(bucket.getUpperBound()) + "\" is "
+                + CheckedArithmetic.shown(count(bucket));
     }
 }

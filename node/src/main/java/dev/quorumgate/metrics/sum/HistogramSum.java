@@ -112,8 +112,8 @@ final class HistogramSum {
     }
 
     private void add(Bucket.Builder bucket, double more) throws NotAddableException {
-        double count =
-                CheckedArithmetic.addCounts(CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), more);
+        double count = CheckedArithmetic.addCounts(
+                CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), more);
         if (isFractional) {
             bucket.setCumulativeCountFloat(count);
         } else {
@@ -130,7 +130,8 @@ final class HistogramSum {
         for (Histogram part : parts) {
             negative.addNegative(part);
             positive.addPositive(part);
-            zeros = CheckedArithmetic.addCounts(zeros, CheckedArithmetic.count(part.getZeroCountFloat(), part.getZeroCount()));
+            zeros = CheckedArithmetic.addCounts(
+                    zeros, CheckedArithmetic.count(part.getZeroCountFloat(), part.getZeroCount()));
             if (part.getExemplarsCount() > 0) {
                 total.clearExemplars().addAllExemplars(part.getExemplarsList());
             }

@@ -63,8 +63,9 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         }
         MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
         MetricFamily added = family.as(type);
-        MetricFamily total =
-                type == MetricType.COUNTER && origin != Origin.LEVEL ? CounterFastPath.add(stored, added, origin) : null;
+        MetricFamily total = type == MetricType.COUNTER && origin != Origin.LEVEL
+                ? CounterFastPath.add(stored, added, origin)
+                : null;
         return total != null
                 ? total
                 : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos, leniency), work);

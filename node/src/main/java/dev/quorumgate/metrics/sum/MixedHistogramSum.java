@@ -70,8 +70,7 @@ record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeB
         Histogram.Builder total =
                 HistogramSum.within(HistogramSum.ofAlike(alike(withHidden(stored, before), pushed)), nativeBucketsMax);
         SortedMap<Double, StaleBuckets.Classic> unsent = hideUnsent(total, Set.copyOf(sent), before);
-        new StaleBuckets(
-                        isNeeded ? 0 : before.nativeSince() == 0 ? timeNanos : before.nativeSince(), timeNanos, unsent)
+        new StaleBuckets(isNeeded ? 0 : before.nativeSince() == 0 ? timeNanos : before.nativeSince(), timeNanos, unsent)
                 .writeTo(total);
         if (unsent.values().stream().anyMatch(this::isShown)
                 || (HistogramSum.isNative(stored) && !HistogramSum.isNative(pushed))) {

@@ -112,8 +112,8 @@ final class Rebucketing {
 
     private static NavigableMap<Double, Double> ofNative(Histogram histogram) throws NotAddableException {
         int schema = histogram.getSchema();
-        NavigableMap<Double, Double> observations =
-                new TreeMap<>(Map.of(0.0, CheckedArithmetic.count(histogram.getZeroCountFloat(), histogram.getZeroCount())));
+        NavigableMap<Double, Double> observations = new TreeMap<>(
+                Map.of(0.0, CheckedArithmetic.count(histogram.getZeroCountFloat(), histogram.getZeroCount())));
         NativeBucketSum.ofNegative(histogram, schema)
                 .forEach((index, count) -> observations.merge(-upperBound(index - 1, schema), count, Double::sum));
         NativeBucketSum.ofPositive(histogram, schema)

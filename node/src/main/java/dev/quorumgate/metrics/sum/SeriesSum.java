@@ -16,7 +16,11 @@ import java.util.Optional;
  * @param timeNanos the creation time of new totals
  */
 record SeriesSum(
-        MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos, Optional<BucketMergePolicy> leniency) {
+        MetricType type,
+        GaugeMode mode,
+        Increment.Origin origin,
+        long timeNanos,
+        Optional<BucketMergePolicy> leniency) {
     /** Twice the default of the SDKs of OpenTelemetry. This belongs to the format of the log. */
     private static final int EXPORTED_BUCKETS_MAX = 320;
 
@@ -106,8 +110,8 @@ record SeriesSum(
             DistributionCheck.check(pushed, total.getSampleSum());
         }
         return total.clearQuantile()
-                .setSampleCount(
-                        (long) CheckedArithmetic.addCounts((double) total.getSampleCount(), (double) pushed.getSampleCount()))
+                .setSampleCount((long)
+                        CheckedArithmetic.addCounts((double) total.getSampleCount(), (double) pushed.getSampleCount()))
                 .setSampleSum(sum(total.getSampleSum(), pushed.getSampleSum()));
     }
 

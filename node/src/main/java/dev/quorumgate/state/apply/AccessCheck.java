@@ -1,8 +1,8 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.EntryWorkMeter;
 import java.util.Optional;
 

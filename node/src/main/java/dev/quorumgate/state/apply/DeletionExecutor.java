@@ -9,8 +9,8 @@ import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
@@ -160,8 +160,8 @@ final class DeletionExecutor {
         if (delta.backlog().deletions().size() >= Backlog.DELETIONS_MAX) {
             return new Outcome.Deferred();
         }
-        Backlog.Deletion deletion =
-                new Backlog.Deletion(selector, client.selectors(Permission.DELETE), seenSequence, GroupScan.FIRST, result);
+        Backlog.Deletion deletion = new Backlog.Deletion(
+                selector, client.selectors(Permission.DELETE), seenSequence, GroupScan.FIRST, result);
         return advance(deletion, pauseAt(false)).map(this::pause).orElseGet(() -> result.outcome());
     }
 
@@ -182,7 +182,8 @@ final class DeletionExecutor {
     /** Returns what is left of the deletion; empty if it is complete. */
     private Optional<Backlog.Deletion> advance(Backlog.Deletion deletion, long pauseAtSteps) {
         result = deletion.soFar();
-        Permissions client = Permissions.of(Permission.DELETE, deletion.permitted()).with(delta.matching());
+        Permissions client =
+                Permissions.of(Permission.DELETE, deletion.permitted()).with(delta.matching());
         Optional<GroupingKey> next = new GroupScan(delta, pauseAtSteps)
                 .run(
                         deletion.selector(),

@@ -1,13 +1,13 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.DataPointKey;
-import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;

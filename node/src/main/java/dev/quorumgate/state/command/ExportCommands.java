@@ -1,14 +1,14 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.DataPointKey;
-import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.Warning;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,7 +67,8 @@ public final class ExportCommands {
         checks.checkNames(family.metadata(), other -> null);
         return checks.takeErrors().isPresent()
                         || TimeFamilies.reserves(family.metadata().name())
-                ? new ExportedFamily(ReservedNameRewriter.renamed(family.metadata()), family.temporality(), family.points())
+                ? new ExportedFamily(
+                        ReservedNameRewriter.renamed(family.metadata()), family.temporality(), family.points())
                 : family;
     }
 

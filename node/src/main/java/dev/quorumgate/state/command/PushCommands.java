@@ -234,8 +234,8 @@ public final class PushCommands {
             }
         }
         if (ReservedFamilies.isPrefixed(name)) {
-            errors.add(() -> "metric family " + name + " is reserved: names that begin with "
-                    + ReservedFamilies.PREFIX + " are the gateway's own");
+            errors.add(() -> "metric family " + name + " is reserved: names that begin with " + ReservedFamilies.PREFIX
+                    + " are the gateway's own");
         }
         if (!rules.checked()) {
             return;

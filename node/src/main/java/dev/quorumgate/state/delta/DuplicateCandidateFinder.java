@@ -58,7 +58,8 @@ final class DuplicateCandidateFinder {
         }
     }
 
-    DuplicateCandidateFinder(GroupsDelta groups, SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held) {
+    DuplicateCandidateFinder(
+            GroupsDelta groups, SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held) {
         this.groups = groups;
         this.holders = holders;
         this.ownNames = key.names();

@@ -3,8 +3,8 @@ package dev.quorumgate.state.delta;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.FamilyIndexEntry;
+import dev.quorumgate.state.view.GroupFamily;
 import java.util.ArrayList;
 import java.util.List;
 

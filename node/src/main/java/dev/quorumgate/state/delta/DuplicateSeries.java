@@ -4,10 +4,10 @@ import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.PackedFamilies;
 import dev.quorumgate.state.view.SeriesFinder;
-import dev.quorumgate.state.view.FamilyIndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.quorumgate.state.delta;
 
-import dev.quorumgate.state.view.GroupTombstones;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupTombstones;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -111,7 +111,8 @@ public final class SendersDelta {
 
     /** See {@link SenderTombstones#seenNanos}. */
     public long markOf(long id) {
-        work.spendExcused(EntryWorkMeter.Kind.SENDERS, 0, history.senders().marks().pageBytes() / 4);
+        work.spendExcused(
+                EntryWorkMeter.Kind.SENDERS, 0, history.senders().marks().pageBytes() / 4);
         return history.senders().marks().seenNanos(id);
     }
 
@@ -133,7 +134,8 @@ public final class SendersDelta {
         Open notes = senders.computeIfAbsent(id, any -> {
             Sender known = history.senders().byId().get(id);
             StreamValues values = known == null || known.bytes() > NOTES_BYTES_MAX ? StreamValues.NONE : known.values();
-            work.spendExcused(EntryWorkMeter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packed().length);
+            work.spendExcused(
+                    EntryWorkMeter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packed().length);
             return new Open(new Sender(id, share, startNanos, timeNanos, false, values));
         });
         tried.put(id, notes);

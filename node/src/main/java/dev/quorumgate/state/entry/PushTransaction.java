@@ -5,8 +5,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
-import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
@@ -108,7 +108,9 @@ public final class PushTransaction {
             return before.pushedNothing(entry.timeNanos());
         }
         // Without a pace, an older group would look like one that was pushed often before format 9.
-        return before.isEmpty() && old.since() != sequence ? RunIntervals.of(entry.timeNanos()) : before.ran(entry.timeNanos());
+        return before.isEmpty() && old.since() != sequence
+                ? RunIntervals.of(entry.timeNanos())
+                : before.ran(entry.timeNanos());
     }
 
     /** Returns the names of the stored families that a PUT lacks, except those of pings. */

@@ -41,7 +41,8 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
         history.changeLedger(
                 key.job(),
                 ledger -> isJudged
-                        ? ledger.opening(new JobRunCounters.Open(run.id(), ProcessHistory.silentAt(run), result(run.isFailure())))
+                        ? ledger.opening(new JobRunCounters.Open(
+                                run.id(), ProcessHistory.silentAt(run), result(run.isFailure())))
                         : ledger.counting(JobRunCounters.Result.OK, timeNanos));
     }
 
@@ -69,7 +70,9 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                 delta.matching());
         return (delta.format().countsRunsOnce() ? ledger.pinged() : ledger)
                 .opening(new JobRunCounters.Open(
-                        idOfStart(key, timeNanos, runId), timeNanos + limit.toNanos(), JobRunCounters.Result.UNFINISHED));
+                        idOfStart(key, timeNanos, runId),
+                        timeNanos + limit.toNanos(),
+                        JobRunCounters.Result.UNFINISHED));
     }
 
     private JobRunCounters ended(JobRunCounters ledger, GroupingKey key, RunHistory runs) {

@@ -6,16 +6,16 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.BucketMergePolicy;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
-import dev.quorumgate.metrics.sum.BucketMergePolicy;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWorkMeter;
-import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.FamilyIndexEntry;
+import dev.quorumgate.state.view.GroupFamily;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -160,7 +160,8 @@ public final class Totals {
         long reading = delta.renewal() == 0 ? 0 : delta.rules().clock().readingOf(family);
         return tree != null
                 ? tree
-                : SeriesTree.of(family.family(), reading, steps -> work.spendExcused(EntryWorkMeter.Kind.TOTALS, steps, 0));
+                : SeriesTree.of(
+                        family.family(), reading, steps -> work.spendExcused(EntryWorkMeter.Kind.TOTALS, steps, 0));
     }
 
     public GroupFamily compact(GroupFamily family) {

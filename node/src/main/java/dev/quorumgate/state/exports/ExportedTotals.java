@@ -12,8 +12,8 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWorkMeter;
-import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.FamilyIndexEntry;
+import dev.quorumgate.state.view.GroupFamily;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

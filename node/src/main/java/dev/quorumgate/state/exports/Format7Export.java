@@ -5,8 +5,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
@@ -81,7 +81,9 @@ final class Format7Export implements ExportAggregator {
             return CumulativeToDelta.between(value, value).toByteArray();
         }
         senders.remember(stream, value);
-        return earlier == null ? fields : CumulativeToDelta.between(earlier, value).toByteArray();
+        return earlier == null
+                ? fields
+                : CumulativeToDelta.between(earlier, value).toByteArray();
     }
 
     /** Invalid and forgotten points fail the job too. */

@@ -1,9 +1,9 @@
 package dev.quorumgate.state.exports;
 
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
@@ -35,7 +35,8 @@ record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consu
     MetricFamily of(
             GaugeRun.Owner owner, Predicate<DataPointKey> isRepeated, KeyedPoints points, Aggregation aggregation) {
         String name = points.family().name();
-        SortedMap<PushedMetric, SortedMap<Long, GaugeContribution>> byTotal = new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
+        SortedMap<PushedMetric, SortedMap<Long, GaugeContribution>> byTotal =
+                new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
         MetricCursor point = points.family().cursor();
         for (int i = 0; point.nextMetric(); i++) {
             double level = CumulativeToDelta.decode(point.value()).getGauge().getValue();

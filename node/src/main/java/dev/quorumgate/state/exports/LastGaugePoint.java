@@ -1,7 +1,7 @@
 package dev.quorumgate.state.exports;
 
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.DataPointKey;
+import dev.quorumgate.metrics.model.Hash64;
 import java.nio.ByteBuffer;
 
 /** The latest point that a process has sent for a level. Its time is by the clock of the sender, in Unix nanoseconds. */

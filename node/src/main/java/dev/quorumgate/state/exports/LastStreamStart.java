@@ -1,8 +1,8 @@
 package dev.quorumgate.state.exports;
 
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
-import dev.quorumgate.metrics.model.DataPointKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 

@@ -1,10 +1,10 @@
 package dev.quorumgate.state.exports;
 
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
@@ -45,7 +45,11 @@ final class ProcessPoints {
     private String nameOfNewest = "";
 
     ProcessPoints(
-            EntryContext entry, SendersDelta senders, ProcessTables tables, ProcessMatch match, Consumer<Warning> warnings) {
+            EntryContext entry,
+            SendersDelta senders,
+            ProcessTables tables,
+            ProcessMatch match,
+            Consumer<Warning> warnings) {
         this.format = entry.format();
         this.senders = senders;
         this.tables = tables;
@@ -88,8 +92,8 @@ final class ProcessPoints {
         Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, name));
         StreamIds stream = streamOf(place);
         Metric earlier = senders.latest(stream, fields.length);
-        Metric value =
-                CumulativeToDelta.withSum(CumulativeToDelta.decode(fields), Objects.requireNonNullElse(earlier, Metric.getDefaultInstance()));
+        Metric value = CumulativeToDelta.withSum(
+                CumulativeToDelta.decode(fields), Objects.requireNonNullElse(earlier, Metric.getDefaultInstance()));
         if (earlier == null) {
             if (senders.isLost(stream, value, process.forgottenNanos())) {
                 return CumulativeToDelta.between(value, value);
@@ -205,7 +209,8 @@ final class ProcessPoints {
         MetricCursor point = deltas.family().cursor();
         for (int i = 0; point.nextMetric(); i++) {
             DataPointKey place = deltas.places().get(i);
-            Metric sum = CumulativeToDelta.plus(deltas.family().type(), sums.get(place), CumulativeToDelta.decode(point.value()), work);
+            Metric sum = CumulativeToDelta.plus(
+                    deltas.family().type(), sums.get(place), CumulativeToDelta.decode(point.value()), work);
             work.accept(sum.getSerializedSize());
             sums.put(place, sum);
             levels.add(point, sum.toByteArray());

@@ -1,10 +1,10 @@
 package dev.quorumgate.state.exports;
 
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.proto.client.Metric;

@@ -4,22 +4,22 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.runs.JobRunCounters;
-import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.runs.PingHistory;
+import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.RunHistory;
-import dev.quorumgate.state.runs.PingSettings;
+import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -102,8 +102,10 @@ public final class BackupImportExecutor {
                 ? DeletedGroup.Place.NOWHERE
                 : saved.isExpired() ? DeletedGroup.Place.EXPIRED : DeletedGroup.Place.DELETED;
         Optional<JobRunCounters.Description> ofJob = saved.settingsOfJob()
-                .map(known -> new JobRunCounters.Description(known.settings(), push.key(), known.source(), known.sinceNanos()));
-        new RunHistoryRestorer(history).putBack(group, new DeletedGroup.Remains(place, Optional.empty(), ofJob), isStored);
+                .map(known -> new JobRunCounters.Description(
+                        known.settings(), push.key(), known.source(), known.sinceNanos()));
+        new RunHistoryRestorer(history)
+                .putBack(group, new DeletedGroup.Remains(place, Optional.empty(), ofJob), isStored);
         return (ofJob.isPresent() && !hadSettings) || (!hadRuns && history.gone(push.key()) != null);
     }
 

@@ -61,7 +61,8 @@ public final class UndoExecutor {
         boolean wasStored = deleted.remains().place() == DeletedGroup.Place.STORED;
         Part part = wasStored ? nextPart(deleted, present) : new Part(List.of(), GroupFamilies.none());
         if (wasStored || present.wasPushed()) {
-            RestorableGroup earlier = RestorableGroup.of(RestorableGroup.Source.DELETED_GROUP, deleted, part.families());
+            RestorableGroup earlier =
+                    RestorableGroup.of(RestorableGroup.Source.DELETED_GROUP, deleted, part.families());
             Refusal refusal = new GroupMerge(entry, earlier, sequence).apply(command.checked(), command.limits());
             if (refusal != null) {
                 return RestoreLoop.skipped(key, refusal.reason());

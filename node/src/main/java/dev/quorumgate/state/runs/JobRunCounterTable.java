@@ -10,7 +10,8 @@ import java.util.Objects;
  * @param describedBytes the estimated size of all descriptions
  */
 public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long describedBytes, long hash) {
-    public static final JobRunCounterTable EMPTY = new JobRunCounterTable(SortedTree.empty(CodePointOrder.INSTANCE), 0, 0);
+    public static final JobRunCounterTable EMPTY =
+            new JobRunCounterTable(SortedTree.empty(CodePointOrder.INSTANCE), 0, 0);
 
     /** A description outlasts the groups of its job, so their limits do not bound it. This belongs to the format of the log. */
     private static final long DESCRIBED_BYTES_MAX = 8 << 20;

@@ -31,7 +31,8 @@ public record JobRunCounters(
         long failedAtNanos,
         boolean hasPinged,
         Optional<Description> description) {
-    public static final JobRunCounters EMPTY = new JobRunCounters(List.of(0L, 0L, 0L), List.of(), 0, 0, false, Optional.empty());
+    public static final JobRunCounters EMPTY =
+            new JobRunCounters(List.of(0L, 0L, 0L), List.of(), 0, 0, false, Optional.empty());
 
     private static final int OPEN_MAX = 1000;
     private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
@@ -153,7 +154,8 @@ public record JobRunCounters(
     }
 
     /** Returns the time that a run of a group may take. A new container has no durations of its own, so those of its job count. */
-    public Duration runLimit(GroupingKey key, PingHistory pings, JobSettings stated, Rules rules, SelectorMatcher matching) {
+    public Duration runLimit(
+            GroupingKey key, PingHistory pings, JobSettings stated, Rules rules, SelectorMatcher matching) {
         return rules.first(key, Rule::maxDuration, matching)
                 .or(stated::maxDuration)
                 .or(() -> rules.first(key, Rule::grace, matching))

@@ -126,7 +126,8 @@ public record PingHistory(List<Run> ended, List<Start> open, String log, String 
             }
         }
         Run run = new Run(end.kind(), end.timeNanos(), startNanos, end.id(), end.value(), "", end.source(), host);
-        return new PingHistory(RunHistory.latest(ended, run), stillOpen, "", run.isFailure() ? logged(text).log : output);
+        return new PingHistory(
+                RunHistory.latest(ended, run), stillOpen, "", run.isFailure() ? logged(text).log : output);
     }
 
     private static String joined(String earlier, String later) {

@@ -16,8 +16,7 @@ public record PingSettings(JobSettings settings, String source, long sinceNanos,
     private static final int OWN_BYTES = 200;
 
     /** Returns the settings of a group after a ping. */
-    public static PingSettings after(
-            Optional<PingSettings> before, JobSettings sent, String source, long timeNanos) {
+    public static PingSettings after(Optional<PingSettings> before, JobSettings sent, String source, long timeNanos) {
         JobSettings next = before.map(known -> known.settings.followedBy(sent)).orElse(sent);
         return before.filter(known -> known.settings.equals(next))
                 .map(known -> new PingSettings(known.settings, known.source, known.sinceNanos, timeNanos))

@@ -24,8 +24,8 @@ public record RunHistory(
         ProcessHistory processes,
         List<Warned> warnings,
         Optional<PingSettings> stated) {
-    public static final RunHistory NONE =
-            new RunHistory(PingHistory.NONE, List.of(), Optional.empty(), ProcessHistory.NONE, List.of(), Optional.empty());
+    public static final RunHistory NONE = new RunHistory(
+            PingHistory.NONE, List.of(), Optional.empty(), ProcessHistory.NONE, List.of(), Optional.empty());
 
     /** The length of each list of runs. This belongs to the format of the log. */
     public static final int KEPT = 20;

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
  * @param earlierPauseSeconds the same for the period before it
  * @param emptyPushNanos the time of a later POST without metrics, which has moved the push time but is no run
  */
-public record RunIntervals(long firstNanos, long lastNanos, int pauseSeconds, int earlierPauseSeconds, long emptyPushNanos) {
+public record RunIntervals(
+        long firstNanos, long lastNanos, int pauseSeconds, int earlierPauseSeconds, long emptyPushNanos) {
     /** Of a group whose push time says all that is known. */
     public static final RunIntervals NONE = new RunIntervals(0, 0, 0, 0, 0);
 

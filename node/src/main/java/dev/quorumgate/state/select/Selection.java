@@ -106,10 +106,11 @@ public final class Selection {
                     + " looked at first");
         }
         if (more > matchStepsMax) {
-            throw new SelectorTooExpensiveException("a pattern takes too long to match one very long label value: " + more
-                    + " steps, at most " + matchStepsMax
-                    + " are possible (a match takes the size of the pattern times the length of the value); use a simpler"
-                    + " pattern, or exclude that group by an equality such as job=\"x\", which is looked at first");
+            throw new SelectorTooExpensiveException(
+                    "a pattern takes too long to match one very long label value: " + more
+                            + " steps, at most " + matchStepsMax
+                            + " are possible (a match takes the size of the pattern times the length of the value); use a simpler"
+                            + " pattern, or exclude that group by an equality such as job=\"x\", which is looked at first");
         }
         steps += more;
     }

@@ -14,7 +14,11 @@ import java.util.Objects;
  */
 public final class Senders {
     public static final Senders EMPTY = new Senders(
-            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.naturalOrder()), SenderTombstones.NONE, 0, 0);
+            SortedTree.empty(Comparator.naturalOrder()),
+            SortedTree.empty(Comparator.naturalOrder()),
+            SenderTombstones.NONE,
+            0,
+            0);
 
     /** Jobs are spread over a fixed number of shares, because a share can never be dropped. */
     static final int SHARES = 1024;
@@ -43,7 +47,11 @@ public final class Senders {
     }
 
     private Senders(
-            SortedTree<Long, Sender> byId, SortedTree<Integer, Share> shares, SenderTombstones marks, long bytes, long hash) {
+            SortedTree<Long, Sender> byId,
+            SortedTree<Integer, Share> shares,
+            SenderTombstones marks,
+            long bytes,
+            long hash) {
         this.marks = marks;
         this.byId = byId;
         this.shares = shares;

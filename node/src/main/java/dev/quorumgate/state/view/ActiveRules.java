@@ -130,7 +130,8 @@ public record ActiveRules(
     }
 
     /** Returns the usage after a change in the size of a group. It changes only for these rules, which are the first ones. */
-    static List<Usage> counting(List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matching) {
+    static List<Usage> counting(
+            List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matching) {
         List<Usage> next = new ArrayList<>(usage);
         for (int i = 0; i < rules.size(); i++) {
             if (rules.get(i).hasLimits() && matching.matches(rules.get(i).selector(), key)) {

@@ -59,7 +59,8 @@ public record GroupTombstones(
         Group old = byKey.get(key);
         return old == null
                 ? this
-                : new GroupTombstones(byKey.without(key), byWorth.without(old), bytes - bytesOf(old), hash - hashOf(old));
+                : new GroupTombstones(
+                        byKey.without(key), byWorth.without(old), bytes - bytesOf(old), hash - hashOf(old));
     }
 
     public static boolean fits(Group group) {

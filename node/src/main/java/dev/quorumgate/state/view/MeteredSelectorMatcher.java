@@ -3,8 +3,8 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
-import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -7,8 +7,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import java.util.Comparator;
 import java.util.Optional;
 

@@ -49,8 +49,8 @@ public final class BackupDirectory {
     /** @param dataDirectoryId differs for each data directory */
     public BackupDirectory(Path directory, String node, String dataDirectoryId) {
         this.directory = directory;
-        this.owner =
-                node + "-" + HexFormat.of().formatHex(Sha256.of(dataDirectoryId.getBytes(StandardCharsets.UTF_8)), 0, 4);
+        this.owner = node + "-"
+                + HexFormat.of().formatHex(Sha256.of(dataDirectoryId.getBytes(StandardCharsets.UTF_8)), 0, 4);
         this.names = Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
     }
 

@@ -1,10 +1,10 @@
 package dev.quorumgate.storage.codec;
 
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
-import dev.quorumgate.metrics.model.DataPointKey;
-import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.proto.log.Export;
 import dev.quorumgate.state.command.Command;

@@ -12,8 +12,8 @@ import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.rules.ScheduleSpec;
+import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.InvalidSelectorException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,8 @@ public final class RulesCodec {
             encoded.addAccessBuilder()
                     .setUser(grant.user())
                     .addAllMatchers(SelectorCodec.encode(grant.selector()))
-                    .addAllRights(grant.permissions().stream().map(Permission::name).toList());
+                    .addAllRights(
+                            grant.permissions().stream().map(Permission::name).toList());
         }
         return encoded.build();
     }

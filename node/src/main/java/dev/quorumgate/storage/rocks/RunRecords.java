@@ -10,14 +10,14 @@ import dev.quorumgate.proto.store.RefusedRecord;
 import dev.quorumgate.proto.store.RunRecord;
 import dev.quorumgate.proto.store.RunsRecord;
 import dev.quorumgate.state.runs.JobRunCounters;
-import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.runs.PingHistory;
+import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunHistory;
-import dev.quorumgate.state.runs.PingSettings;
+import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.storage.codec.PointsCodec;
 import dev.quorumgate.storage.codec.RulesCodec;
@@ -101,7 +101,8 @@ final class RunRecords {
                 new PingHistory(
                         record.getPingsList().stream().map(RunRecords::runOf).toList(),
                         record.getOpenList().stream()
-                                .map(start -> new PingHistory.Start(start.getTimeNanos(), start.getId(), start.getHost()))
+                                .map(start ->
+                                        new PingHistory.Start(start.getTimeNanos(), start.getId(), start.getHost()))
                                 .toList(),
                         record.getLog(),
                         record.getOutput()),
@@ -111,7 +112,8 @@ final class RunRecords {
                         .map(RunRecords::runOf)
                         .toList()),
                 record.getWarningsList().stream()
-                        .map(each -> new RunHistory.Warned(PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
+                        .map(each -> new RunHistory.Warned(
+                                PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
                         .toList(),
                 record.hasStated() ? Optional.of(statedOf(record.getStated())) : Optional.empty());
     }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.admin.service.base.GrpcErrors;
-import dev.quorumgate.admin.service.base.ChunkedOutputStream;
 import dev.quorumgate.admin.service.base.BoundedRpcExecutor;
+import dev.quorumgate.admin.service.base.ChunkedOutputStream;
+import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.common.grpc.DefaultDeadlineInterceptor;

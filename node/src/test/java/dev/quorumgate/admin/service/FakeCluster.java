@@ -2,8 +2,8 @@ package dev.quorumgate.admin.service;
 
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;

@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
-import dev.quorumgate.cluster.model.JoiningNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -18,7 +18,8 @@ class BootstrapRestoreTest {
     void aNodeDoesNotBeginWithoutDataAfterAnInterruptedRestore(@TempDir Path storage) throws Exception {
         Path rest = Files.createDirectories(DataLayout.restoring(storage));
         try (DataDirectory directory = DataDirectory.open(storage)) {
-            assertThatThrownBy(() -> BootstrapRestore.clearInterrupted(NodeConfigReader.read(List.of(), Map.of()), directory))
+            assertThatThrownBy(() ->
+                            BootstrapRestore.clearInterrupted(NodeConfigReader.read(List.of(), Map.of()), directory))
                     .hasMessageContaining("was interrupted; repeat it");
             assertThat(rest).exists();
 

@@ -76,9 +76,11 @@ class DataDirectoryCheckTest {
     void advisesToEmptyOnlyTheDirectoryOfASingleNode() throws Exception {
         NodeConfig.Cluster renamed =
                 NodeConfigReader.read(List.of("--cluster.node-id=n2"), Map.of()).cluster();
-        DataDirectoryCheck.of(directory, NodeConfigReader.read(List.of(), Map.of()).cluster());
+        DataDirectoryCheck.of(
+                directory, NodeConfigReader.read(List.of(), Map.of()).cluster());
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, renamed)).hasMessageContaining("or empty the directory");
+        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, renamed))
+                .hasMessageContaining("or empty the directory");
 
         directory.mark(restored());
 
@@ -98,7 +100,8 @@ class DataDirectoryCheckTest {
                 .hasMessageContaining("or empty the directory");
 
         unpackMemberOfTheFirstVersions(); // its stored configuration has three members
-        directory.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
+        directory.mark(
+                DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
 
         assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
@@ -122,7 +122,9 @@ class PushgatewayTakeoverTest {
                 .addMetric(Metric.newBuilder().setSummary(Summary.getDefaultInstance()))
                 .build());
 
-        PushgatewayTakeover.due(config(GobFiles.of(group.with(families)))).orElseThrow().run(log, log, progress::add);
+        PushgatewayTakeover.due(config(GobFiles.of(group.with(families))))
+                .orElseThrow()
+                .run(log, log, progress::add);
 
         assertThat(group("a").familyNames()).containsExactly("m", "x", "x_count");
     }

@@ -24,10 +24,11 @@ class AsyncConsoleAppenderTest {
     private final Logger logger = context.getLogger("test");
     private final CompletableFuture<Boolean> reads = new CompletableFuture<>();
     private final List<String> written = Collections.synchronizedList(new ArrayList<>());
-    private final AsyncConsoleAppender console = new AsyncConsoleAppender(context, new LineEncoder(new LogfmtLine()), line -> {
-        reads.join();
-        written.add(new String(line, StandardCharsets.UTF_8));
-    });
+    private final AsyncConsoleAppender console =
+            new AsyncConsoleAppender(context, new LineEncoder(new LogfmtLine()), line -> {
+                reads.join();
+                written.add(new String(line, StandardCharsets.UTF_8));
+            });
 
     @BeforeEach
     void start() {

@@ -286,7 +286,8 @@ class HeapMonitorTest {
 
     @Test
     void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
-        HeapMonitor large = new HeapMonitor(() -> used + garbage, contents, 1000L << 20, this::collect, reads, "n1", board);
+        HeapMonitor large =
+                new HeapMonitor(() -> used + garbage, contents, 1000L << 20, this::collect, reads, "n1", board);
         garbage = 850L << 20;
         large.check();
         for (int second = 0; second < 30; second++) {

@@ -25,7 +25,8 @@ class StoreSizeEstimatorTest {
 
     @Test
     void newValuesAreNoGrowth() {
-        assertThat(StoreSizeEstimator.of(push(before, "a", lines("m{i=\"%d\"} 2\n")))).isEqualTo(StoreSizeEstimator.of(before));
+        assertThat(StoreSizeEstimator.of(push(before, "a", lines("m{i=\"%d\"} 2\n"))))
+                .isEqualTo(StoreSizeEstimator.of(before));
     }
 
     private static String lines(String format) {

@@ -96,9 +96,7 @@ class FencingPolicyTest {
             reports.advance(Duration.ofMillis(TickClock.MILLIS));
             reports.answer(answering);
             rule.tick(
-                    isSick
-                            ? Optional.of(FencingState.Impairment.forwardingPushes("its disk hangs"))
-                            : Optional.empty(),
+                    isSick ? Optional.of(FencingState.Impairment.forwardingPushes("its disk hangs")) : Optional.empty(),
                     mustLead,
                     reports.rows(),
                     3);

@@ -34,8 +34,8 @@ class LeaderControlLoopTest {
     private final Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
     private final FakePeers peers = new FakePeers();
     private final AlarmRegistry board = new AlarmRegistry(clock, () -> {});
-    private final PushAdmission admission =
-            new PushAdmission(TABLE_BYTES, TABLE_BYTES, () -> new NodeReport.Heap(new HeapBudgets(HEAP), false), () -> {});
+    private final PushAdmission admission = new PushAdmission(
+            TABLE_BYTES, TABLE_BYTES, () -> new NodeReport.Heap(new HeapBudgets(HEAP), false), () -> {});
     private final SampleReport n2 = report("n2");
     private final SampleReport n3 = report("n3");
     private final SampleReport n4 = report("n4");

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.model.GroupDigest;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.PeerRequests;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
@@ -20,8 +20,8 @@ import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.proto.peer.PeerServiceGrpc;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.BootstrapIds;
+import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeId;
 import dev.quorumgate.storage.directory.NodeIdentity;
 import io.grpc.stub.StreamObserver;
@@ -68,7 +68,8 @@ class InitialBootstrapTest {
 
         Node(String name, InitialMembers initialMembers, int port) throws IOException {
             directory = DataDirectory.open(temp.resolve(name));
-            DataDirectory.Identity identity = directory.identity()
+            DataDirectory.Identity identity = directory
+                    .identity()
                     .orElse(DataDirectory.Identity.fresh(
                             name,
                             BootstrapIds.ofList(initialMembers.canonical()),

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
-import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.FencingState;
-import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.JoiningNode;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;

@@ -46,7 +46,8 @@ class PreviousFormatsTest {
 
     static List<Path> versions() throws IOException {
         try (Stream<Path> directories = Files.list(FORMATS)) {
-            return directories.filter(directory -> Files.isDirectory(directory.resolve(STORE)))
+            return directories
+                    .filter(directory -> Files.isDirectory(directory.resolve(STORE)))
                     .sorted()
                     .toList();
         }

@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.FreePorts;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.storage.directory.NodeId;
 import java.nio.file.Path;

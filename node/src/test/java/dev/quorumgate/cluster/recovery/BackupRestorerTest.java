@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.state.apply.LargePushes;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
@@ -15,9 +15,9 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.DamagedBackupException;
+import dev.quorumgate.storage.directory.BootstrapIds;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.DataLayout;
-import dev.quorumgate.storage.directory.BootstrapIds;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -105,8 +105,9 @@ class BackupRestorerTest {
         assertThat(complete.rules()).isEqualTo(stored.rules().document());
         assertThat(restore.clusterId())
                 .isNotEqualTo(complete.clusterId())
-                .isEqualTo(
-                        BackupRestorer.among(file, storage, "n2", BOTH).withoutRules().clusterId());
+                .isEqualTo(BackupRestorer.among(file, storage, "n2", BOTH)
+                        .withoutRules()
+                        .clusterId());
     }
 
     /**
@@ -264,7 +265,8 @@ class BackupRestorerTest {
         bytes[bytes.length / 2] ^= 1;
         Files.write(file, bytes);
 
-        assertThatThrownBy(() -> BackupRestorer.among(file, storage, "n1", BOTH)).isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> BackupRestorer.among(file, storage, "n1", BOTH))
+                .isInstanceOf(DamagedBackupException.class);
         assertThat(storage).doesNotExist();
     }
 

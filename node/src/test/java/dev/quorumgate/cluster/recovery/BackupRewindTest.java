@@ -143,7 +143,8 @@ class BackupRewindTest {
     /** The first entry freezes cluster time. */
     private static StateView replayed(List<Batch> log, long timeNanos) {
         StateView groups = CommandExecutor.apply(
-                        StateView.EMPTY, new Batch(0, timeNanos, List.of(), LogFormat.READ_BY_ALL, OptionalLong.empty()))
+                        StateView.EMPTY,
+                        new Batch(0, timeNanos, List.of(), LogFormat.READ_BY_ALL, OptionalLong.empty()))
                 .next()
                 .at(-1);
         for (Batch batch : log) {

@@ -22,7 +22,8 @@ class PreviousBackupsTest {
 
     static List<Path> versions() throws IOException {
         try (Stream<Path> directories = Files.list(FORMATS)) {
-            return directories.filter(directory -> Files.exists(directory.resolve("backup.qgb")))
+            return directories
+                    .filter(directory -> Files.exists(directory.resolve("backup.qgb")))
                     .sorted()
                     .toList();
         }
@@ -31,8 +32,8 @@ class PreviousBackupsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("versions")
     void restoresABackupUnchanged(Path version) throws IOException {
-        BackupRestorer restore =
-                BackupRestorer.alone(version.resolve("backup.qgb"), temp.resolve("data"), new Member("n1", "127.0.0.1", 1, 2));
+        BackupRestorer restore = BackupRestorer.alone(
+                version.resolve("backup.qgb"), temp.resolve("data"), new Member("n1", "127.0.0.1", 1, 2));
 
         restore.run(); // and reads what it has written
 

@@ -104,7 +104,8 @@ class RecoveryPlanTest {
     /** n4 is to take the place of n3: n2 and n3 may have agreed without ever having heard of that. */
     @Test
     void asksOldAndNewVotersDuringAChange() throws Exception {
-        ClusterConfiguration exchange = new ClusterConfiguration(99, members("n1", "n2", "n4"), List.of(), members("n1", "n2", "n3"));
+        ClusterConfiguration exchange =
+                new ClusterConfiguration(99, members("n1", "n2", "n4"), List.of(), members("n1", "n2", "n3"));
 
         RecoveryPlan plan = plan(
                 withConfiguration(survey("n1", 3, 100), exchange), withConfiguration(survey("n4", 3, 99), exchange));
@@ -139,7 +140,8 @@ class RecoveryPlanTest {
         return survey(node, term, index, THREE, List.of());
     }
 
-    private static DirectorySummary survey(String node, long term, long index, List<String> voters, List<String> damage) {
+    private static DirectorySummary survey(
+            String node, long term, long index, List<String> voters, List<String> damage) {
         return new DirectorySummary(
                 Path.of("/data", node),
                 new DataDirectory.Identity(node, "c1", "i-" + node, "", true),

@@ -164,7 +164,8 @@ class RecoveryTest {
         Path link = Files.createSymbolicLink(directory.resolve("link"), data);
 
         try (RecoverySources survivors = RecoverySources.take(List.of(link))) {
-            new Recovery(survivors.plan(), "test", NOW).apply((file, storage) -> BackupRestorer.alone(file, storage, MEMBER));
+            new Recovery(survivors.plan(), "test", NOW)
+                    .apply((file, storage) -> BackupRestorer.alone(file, storage, MEMBER));
         }
 
         assertThat(link).isSymbolicLink();
@@ -272,7 +273,8 @@ class RecoveryTest {
                 .contains("a majority of the voters; start these nodes again", "--force " + CLUSTER);
         assertThat(run(words, "recover", "apply", directoryName, "--yes", "--force", "another"))
                 .isEqualTo(2);
-        assertThat(run(words, "recover", "apply", directoryName, "--node", "n7")).isEqualTo(2);
+        assertThat(run(words, "recover", "apply", directoryName, "--node", "n7"))
+                .isEqualTo(2);
         assertThat(data.resolveSibling("data.recovered.qgb")).doesNotExist();
 
         assertThat(run(

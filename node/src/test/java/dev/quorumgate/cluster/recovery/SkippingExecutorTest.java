@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.apply.StateTransition;
+import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;

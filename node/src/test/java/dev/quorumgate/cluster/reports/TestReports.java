@@ -30,7 +30,8 @@ public final class TestReports {
     public void answer(SampleReport sample, Duration roundTrip) {
         NodeReport report = sample.build();
         table.answered(
-                report.self().id(), new MemberStatus.Response(report, Instant.EPOCH, nanos - roundTrip.toNanos(), nanos));
+                report.self().id(),
+                new MemberStatus.Response(report, Instant.EPOCH, nanos - roundTrip.toNanos(), nanos));
     }
 
     public void fail(String member) {

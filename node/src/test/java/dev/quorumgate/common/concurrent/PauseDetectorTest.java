@@ -51,6 +51,7 @@ class PauseDetectorTest {
     }
 
     private void pass(long monotonicMillis, long wallMillis) {
-        now = new SuspendAwareInstant(now.nanos() + TimeUnit.MILLISECONDS.toNanos(monotonicMillis), now.millis() + wallMillis);
+        now = new SuspendAwareInstant(
+                now.nanos() + TimeUnit.MILLISECONDS.toNanos(monotonicMillis), now.millis() + wallMillis);
     }
 }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.admin.cli.Cli;
+import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
 import dev.quorumgate.common.tls.TestCa;
-import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.proto.admin.StatusRequest;

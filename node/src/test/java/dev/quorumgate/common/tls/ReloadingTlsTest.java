@@ -49,8 +49,8 @@ class ReloadingTlsTest {
         ca.sign(-1, "expired");
         PemFiles ofAnother = new PemFiles(
                 another.files("n1").certificate(), another.files("n1").key(), ca.caCerts());
-        PemFiles noPair = new PemFiles(
-                ca.files("n1").certificate(), ca.files("n2").key(), ca.caCerts());
+        PemFiles noPair =
+                new PemFiles(ca.files("n1").certificate(), ca.files("n2").key(), ca.caCerts());
 
         assertThatThrownBy(() -> ReloadingTls.open(ca.files("expired")))
                 .isInstanceOf(IOException.class)
@@ -61,8 +61,7 @@ class ReloadingTlsTest {
                 .hasMessageContaining(", is not signed by a CA in '" + ca.caCerts() + "'");
         assertThatThrownBy(() -> ReloadingTls.open(noPair))
                 .hasMessageContaining("the private key does not belong to the certificate for CN=n1");
-        assertThatThrownBy(() -> ReloadingTls.open(ca.files("n9")))
-                .hasMessageContaining("n9.crt' does not exist");
+        assertThatThrownBy(() -> ReloadingTls.open(ca.files("n9"))).hasMessageContaining("n9.crt' does not exist");
     }
 
     @Test
@@ -112,8 +111,7 @@ class ReloadingTlsTest {
                 .hasMessageContaining("the certificate of CN=n3, issued by")
                 .hasMessageContaining("is not signed by a CA in");
 
-        Files.writeString(
-                files.caCerts(), Files.readString(files.caCerts()) + Files.readString(another.caCerts()));
+        Files.writeString(files.caCerts(), Files.readString(files.caCerts()) + Files.readString(another.caCerts()));
         checkTwice(tls);
 
         assertThatCode(() -> managers.trust().checkClientTrusted(stranger, "UNKNOWN"))

@@ -51,7 +51,8 @@ class ShortcutsTest {
                             i / 2 == 3 ? Map.of("expected_every", List.of("1h")) : Map.of());
                 }
             }
-            JobEvaluator judge = new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
+            JobEvaluator judge =
+                    new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
             judge.reader()
                     .glance(
                             /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
@@ -217,7 +218,9 @@ class ShortcutsTest {
     }
 
     private Job job(String name) {
-        return new JobEvaluator(replica.view(), Permissions.ALL, now()).job(name).orElseThrow();
+        return new JobEvaluator(replica.view(), Permissions.ALL, now())
+                .job(name)
+                .orElseThrow();
     }
 
     private void ping(String job, String host, int exitCode, Map<String, List<String>> settings) {

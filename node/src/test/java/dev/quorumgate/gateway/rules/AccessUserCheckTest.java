@@ -68,7 +68,8 @@ class AccessUserCheckTest {
     }
 
     private static AuthenticationConfig logins(@Nullable String passwords, String certificates) {
-        return new AuthenticationConfig(words(passwords), !certificates.equals("none"), certificates.equals("verified"));
+        return new AuthenticationConfig(
+                words(passwords), !certificates.equals("none"), certificates.equals("verified"));
     }
 
     private static List<String> words(@Nullable String text) {

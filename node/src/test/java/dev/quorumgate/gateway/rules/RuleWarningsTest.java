@@ -20,7 +20,9 @@ class RuleWarningsTest {
             """)
     void warnsAboutProbableMistakes(String yaml, String warning) throws InvalidRulesException {
         assertThat(RuleWarnings.of(
-                        Rules.NONE, RulesParser.parse(yaml), Map.of("n1", new AuthenticationConfig(List.of(), false, false))))
+                        Rules.NONE,
+                        RulesParser.parse(yaml),
+                        Map.of("n1", new AuthenticationConfig(List.of(), false, false))))
                 .singleElement()
                 .asString()
                 .contains(warning);

@@ -46,7 +46,8 @@ class MetricSnapshotConverterTest {
 
         assertThat(shown(registry.scrape(), Optional.of(new Label("instance", "n1"))))
                 .containsExactly("GAUGE g {a=\"1\",instance=\"n1\",z=\"2\"} 5.0");
-        assertThat(shown(List.of(new MetricSnapshotConverter(Optional.of(new Label("instance", "n1"))).gauge("s", "Stale.", 1))))
+        assertThat(shown(List.of(
+                        new MetricSnapshotConverter(Optional.of(new Label("instance", "n1"))).gauge("s", "Stale.", 1))))
                 .containsExactly("GAUGE s \"Stale.\" {instance=\"n1\"} 1.0");
     }
 

@@ -166,7 +166,8 @@ class NodeMetricsTest {
     private static Optional<Double> toleranceOf(int voters, RaftStatus.Role role, Follower... followers)
             throws IOException {
         List<Member> members = members();
-        ClusterConfiguration configuration = new ClusterConfiguration(1, members.subList(0, voters), members.subList(voters, 4));
+        ClusterConfiguration configuration =
+                new ClusterConfiguration(1, members.subList(0, voters), members.subList(voters, 4));
         RaftStatus status = new RaftStatus(role, Optional.of("n1"), 1, 7, 7, -1, configuration);
         ReplicationStatistics statistics = new ReplicationStatistics(
                 1,

@@ -238,7 +238,9 @@ class CorsTest {
     }
 
     private static TestServer.Setup allowingAll(String file, String webConfig) throws IOException {
-        return TestServer.with().corsOrigin(SHOP + "|.*").webConfig(Files.writeString(directory.resolve(file), webConfig));
+        return TestServer.with()
+                .corsOrigin(SHOP + "|.*")
+                .webConfig(Files.writeString(directory.resolve(file), webConfig));
     }
 
     private static Reply preflight(TestServer server, String method, String target, String origin) throws IOException {

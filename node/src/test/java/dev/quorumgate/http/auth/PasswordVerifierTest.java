@@ -86,7 +86,8 @@ class PasswordVerifierTest {
                 .mapToObj(i -> check("alice", "guess " + i))
                 .toList();
         assertThat(guesses.get(299).get()).isEqualTo(PasswordVerifier.Verdict.TOO_MANY);
-        CompletableFuture<PasswordVerifier.Verdict> right = passwords.check(USERS, credentials("alice", "right"), "10.0.0.2");
+        CompletableFuture<PasswordVerifier.Verdict> right =
+                passwords.check(USERS, credentials("alice", "right"), "10.0.0.2");
         CompletableFuture<Integer> checksUntilThen = right.thenApply(any -> compared.size());
 
         slow.countDown();
@@ -124,11 +125,13 @@ class PasswordVerifierTest {
         for (int i = 0; i < 200; i++) {
             guesses.add(passwords.check(users, credentials("alice", "guess " + i), "10.0.0.1"));
         }
-        CompletableFuture<PasswordVerifier.Verdict> bob = passwords.check(users, credentials("bob", "right"), "10.0.0.1");
+        CompletableFuture<PasswordVerifier.Verdict> bob =
+                passwords.check(users, credentials("bob", "right"), "10.0.0.1");
         slow.countDown();
 
         assertThat(bob.get()).isEqualTo(PasswordVerifier.Verdict.RIGHT);
-        assertThat(guesses).allMatch(guess -> guess.getNow(PasswordVerifier.Verdict.WRONG) != PasswordVerifier.Verdict.RIGHT);
+        assertThat(guesses)
+                .allMatch(guess -> guess.getNow(PasswordVerifier.Verdict.WRONG) != PasswordVerifier.Verdict.RIGHT);
     }
 
     /** Otherwise a fast rejection would show which users do not exist. */

@@ -3,8 +3,8 @@ package dev.quorumgate.http.push;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.common.concurrent.PauseDetector;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.http.Http2Client;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
@@ -116,8 +116,9 @@ class DeparturesTest {
     @ParameterizedTest
     @EnumSource
     void storesThePushOfAClientThatClosesItsHalfAndWaits(Transport transport) throws Exception {
-        TestServer.Setup neverLate =
-                TestServer.with().pauses(new PauseDetector(() -> new SuspendAwareInstant(0, 0))).held(Duration.ofHours(1));
+        TestServer.Setup neverLate = TestServer.with()
+                .pauses(new PauseDetector(() -> new SuspendAwareInstant(0, 0)))
+                .held(Duration.ofHours(1));
         try (TestServer server = start(transport, neverLate);
                 RawConnection client = connect(transport, server)) {
             client.send(PUSH).endSending();

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import ch.qos.logback.classic.Level;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;

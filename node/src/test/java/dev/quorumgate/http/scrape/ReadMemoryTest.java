@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Test;
 class ReadMemoryTest {
     private static final int VALUE_BYTES = 100_000;
 
-    private final StateView old = CommandExecutor.tried(StateView.EMPTY, push("a")).next();
+    private final StateView old =
+            CommandExecutor.tried(StateView.EMPTY, push("a")).next();
     private final AtomicBoolean isReleased = new AtomicBoolean();
-    private final List<ReadMemoryBudget.HeldView> held = List.of(new ReadMemoryBudget.HeldView(old, () -> isReleased.set(true)));
+    private final List<ReadMemoryBudget.HeldView> held =
+            List.of(new ReadMemoryBudget.HeldView(old, () -> isReleased.set(true)));
 
     @Test
     void aViewThatIsKeptCounts() {
@@ -52,7 +54,9 @@ class ReadMemoryTest {
     void groupsInTheTrashAreNotTheFaultOfAReader() {
         StateView deleted = CommandExecutor.tried(old, new Command.Wipe()).next();
 
-        assertThat(new ReadMemoryBudget(new HeapBudgets(1 << 20)).giveWay(deleted, held).getAsLong())
+        assertThat(new ReadMemoryBudget(new HeapBudgets(1 << 20))
+                        .giveWay(deleted, held)
+                        .getAsLong())
                 .isLessThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
     }

@@ -114,7 +114,8 @@ class ConflictTextsTest {
             pushes.add((Command.Push) put(key("job" + pushes.size()), family("m", type, metric(1))));
         }
 
-        StateTransition step = CommandExecutor.apply(StateView.EMPTY, new Batch(1, 5, List.of(new Command.PushGroups(pushes))));
+        StateTransition step =
+                CommandExecutor.apply(StateView.EMPTY, new Batch(1, 5, List.of(new Command.PushGroups(pushes))));
 
         assertThat(step.outcomes())
                 .containsExactly(new Outcome.Rejected(

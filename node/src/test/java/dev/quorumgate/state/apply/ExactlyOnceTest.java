@@ -9,8 +9,8 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.AppliedBatches;
-import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.IdempotencyKeys;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,8 @@ class ExactlyOnceTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final Command ADD = TestRules.put(KEY, "# TYPE c counter\nc 1\n");
 
-    private StateView view = CommandExecutor.tried(StateView.EMPTY, TestRules.set("rules: [{match: '{}', aggregate: true}]"))
+    private StateView view = CommandExecutor.tried(
+                    StateView.EMPTY, TestRules.set("rules: [{match: '{}', aggregate: true}]"))
             .next();
 
     @Test

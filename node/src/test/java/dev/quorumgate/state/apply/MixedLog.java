@@ -220,8 +220,9 @@ public final class MixedLog {
                 .formatted(job(), random.nextInt(2), pick(List.of("", "x")));
         ExportedResource resource = TestExports.read(TestExports.request(
                 TestExports.resource(process, some(3, this::exportedMetric).toArray(Metric.Builder[]::new))));
-        List<String> labels =
-                oneIn(20) ? List.of() : view.rules().document().resourceLabelsOf(resource.job(), SelectorMatcher.DIRECT);
+        List<String> labels = oneIn(20)
+                ? List.of()
+                : view.rules().document().resourceLabelsOf(resource.job(), SelectorMatcher.DIRECT);
         PushRules flags = flags();
         ExportCommands.Parts parts =
                 ExportCommands.parts(resource.key(labels), resource.process(), resource.families(), flags);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.Seeds;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
@@ -45,7 +45,8 @@ class RulesModelTest {
                     .isEqualTo(expected);
             assertThat(groupsOf(view)).as("seed %d, %s", seed, batch).isEqualTo(naive.seenBy(""));
             for (String user : RandomRuleLog.USERS) {
-                StateView visible = view.permitted(Permissions.of(view.rules().document(), List.of(user)), Permission.SCRAPE);
+                StateView visible =
+                        view.permitted(Permissions.of(view.rules().document(), List.of(user)), Permission.SCRAPE);
                 assertThat(groupsOf(visible)).isEqualTo(naive.seenBy(user));
                 assertThat(Views.exposedSeries(visible)).hasSize((int) visible.seriesCount());
             }

@@ -63,7 +63,10 @@ class StoreScene {
 
     private void pings() {
         GroupingKey nightly = key("nightly", "team", "a");
-        stage.run(describe(nightly, ScheduleSpec.by("0 3 * * *", "Europe/Berlin")), start(nightly, "a"), start(nightly, "b"));
+        stage.run(
+                describe(nightly, ScheduleSpec.by("0 3 * * *", "Europe/Berlin")),
+                start(nightly, "a"),
+                start(nightly, "b"));
         stage.after(Duration.ofHours(1), end(nightly, "a", 3), start(nightly, "c"));
         stage.run(
                 describe(key("gone", "pod", "good"), ScheduleSpec.every(Duration.ofHours(1))),

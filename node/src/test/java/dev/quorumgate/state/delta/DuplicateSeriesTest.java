@@ -6,8 +6,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.StateTransition;
+import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
@@ -38,7 +38,8 @@ class DuplicateSeriesTest {
                 .toList();
 
         StateTransition all = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes))));
-        StateTransition few = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
+        StateTransition few =
+                CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
         StateTransition today = CommandExecutor.apply(groups, batch(groups, new Command.PushGroups(pushes)));
 
         assertThat(all.outcomes())

@@ -267,7 +267,8 @@ class ProcessIdentityTest {
                 .family()
                 .cursor();
         assertThat(total.nextMetric()).isTrue();
-        assertThat(CumulativeToDelta.decode(total.value()).getCounter().getValue()).isEqualTo(1002);
+        assertThat(CumulativeToDelta.decode(total.value()).getCounter().getValue())
+                .isEqualTo(1002);
     }
 
     @Test

@@ -94,7 +94,8 @@ class UndoOfExportsTest {
                 etl.node.latest().family(KEY, "rows_total").orElseThrow().family();
         assertThat(rows.metricCount()).isEqualTo(20_000);
         for (MetricCursor series = rows.cursor(); series.nextMetric(); ) {
-            assertThat(CumulativeToDelta.decode(series.value()).getCounter().getValue()).isEqualTo(2);
+            assertThat(CumulativeToDelta.decode(series.value()).getCounter().getValue())
+                    .isEqualTo(2);
         }
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -13,8 +13,8 @@ import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.ImportedKeys;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.Views;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -149,7 +149,10 @@ class GroupStoreTest {
 
     @Test
     void aStoreWithRulesHasTheThirdFormat() throws Exception {
-        fill(directory.resolve("live"), new RandomRuleLog(1, StateView.EMPTY).batches(200), directory.resolve("checkpoint"));
+        fill(
+                directory.resolve("live"),
+                new RandomRuleLog(1, StateView.EMPTY).batches(200),
+                directory.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
                 .isEqualTo(3);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.RecentPushers;
+import dev.quorumgate.state.view.StateView;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;

@@ -41,8 +41,8 @@ public final class SmallDisk {
     public static SmallDisk at(TestRun run, ClusterNode node, Path place, int megabytes)
             throws IOException, InterruptedException {
         String directory = place.toString();
-        Shell.Result mounted =
-                Shell.run(List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorumgate-test", directory));
+        Shell.Result mounted = Shell.run(
+                List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorumgate-test", directory));
         assumeTrue(
                 mounted.succeeded(),
                 "skipped: no file system can be mounted here, that needs root: "

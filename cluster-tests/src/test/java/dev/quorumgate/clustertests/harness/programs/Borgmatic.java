@@ -61,6 +61,7 @@ public final class Borgmatic {
 
     /** Both programs keep caches and keys in the home directory. */
     private Shell.Result run(String... command) throws IOException, InterruptedException {
-        return Shell.run(List.of(command), Map.of("HOME", directory.toString(), "BORG_BASE_DIR", directory.toString()), "");
+        return Shell.run(
+                List.of(command), Map.of("HOME", directory.toString(), "BORG_BASE_DIR", directory.toString()), "");
     }
 }

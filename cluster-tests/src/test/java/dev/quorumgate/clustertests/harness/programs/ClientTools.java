@@ -173,7 +173,8 @@ public final class ClientTools {
     /** Returns the command for a Java program, such as {@code Flink}, with a fetched library, such as {@code flink}. */
     public static List<String> framework(String library, String program, String... arguments)
             throws IOException, InterruptedException {
-        Path directory = Files.createDirectories(Build.target().resolve("clients").resolve(library));
+        Path directory =
+                Files.createDirectories(Build.target().resolve("clients").resolve(library));
         String classPath = directory + ":" + fetch(library) + "/*";
         compile(program, classPath, directory);
         return Stream.concat(

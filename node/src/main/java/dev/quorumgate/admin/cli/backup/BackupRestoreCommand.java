@@ -1,11 +1,11 @@
 package dev.quorumgate.admin.cli.backup;
 
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
 import dev.quorumgate.cluster.recovery.BackupRestorer;
+import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
 import dev.quorumgate.config.LocalService;
 import dev.quorumgate.config.Machine;
 import java.io.IOException;

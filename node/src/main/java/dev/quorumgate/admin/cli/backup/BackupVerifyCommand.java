@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.backup;
 
-import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.CliCommand;
+import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.backup;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.config.MemberListParser;
 import java.util.ArrayList;
 import java.util.List;

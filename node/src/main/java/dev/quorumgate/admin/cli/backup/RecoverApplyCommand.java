@@ -1,21 +1,21 @@
 package dev.quorumgate.admin.cli.backup;
 
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.ForceOption;
-import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.VoterCheck;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.recovery.ApplyFaults;
-import dev.quorumgate.cluster.recovery.RunningVoters;
+import dev.quorumgate.cluster.recovery.BackupRestorer;
 import dev.quorumgate.cluster.recovery.Recovery;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
-import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
-import dev.quorumgate.cluster.recovery.BackupRestorer;
 import dev.quorumgate.cluster.recovery.RecoverySources;
+import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package dev.quorumgate.admin.cli.backup;
 
+import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.VoterCheck;
-import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
-import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
 import dev.quorumgate.cluster.recovery.RecoverySources;
+import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

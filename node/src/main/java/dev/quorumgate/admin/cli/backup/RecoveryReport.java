@@ -5,8 +5,8 @@ import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.recovery.ApplyFaults;
 import dev.quorumgate.cluster.recovery.DirectorySummary;
-import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.SkippedCommand;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -59,7 +59,10 @@ final class RecoveryReport {
         Report.Section voters =
                 report.section("answers").column("voter").column("address").column("answer");
         for (RunningVoters.Response response : presence.responses()) {
-            voters.row(Cell.of(response.voter().name()), Cell.of(response.voter().adminAddress()), Cell.of(response.text()));
+            voters.row(
+                    Cell.of(response.voter().name()),
+                    Cell.of(response.voter().adminAddress()),
+                    Cell.of(response.text()));
         }
         addSkipped(report, best.faults());
         return report;

@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.cli.base;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
+import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.config.LocalService;
@@ -85,7 +85,9 @@ public final class VoterCheck {
             StatusReply status = endpoint.stub().status(StatusRequest.getDefaultInstance());
             if (!status.getClusterId().equals(clusterId)) {
                 return Reply.without(
-                        voter, RunningVoters.Kind.SILENT, "the node at " + address + " does not belong to this cluster");
+                        voter,
+                        RunningVoters.Kind.SILENT,
+                        "the node at " + address + " does not belong to this cluster");
             }
             return isMember(voter, status)
                     ? new Reply(new RunningVoters.Response(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())

@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.complete;
 
-import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.CliCommand;
+import dev.quorumgate.admin.cli.base.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

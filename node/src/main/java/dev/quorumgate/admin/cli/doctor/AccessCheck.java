@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.doctor;
 
-import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
+import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,7 +20,8 @@ final class AccessCheck {
         List<DiagnoseReply> known =
                 replies.stream().filter(DiagnoseReply::hasLogins).toList();
         Map<String, AuthenticationConfig> logins = new HashMap<>();
-        known.forEach(reply -> logins.put(reply.getReport().getMember().getName(), AuthenticationConfig.of(reply.getLogins())));
+        known.forEach(reply ->
+                logins.put(reply.getReport().getMember().getName(), AuthenticationConfig.of(reply.getLogins())));
         known.stream()
                 .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
                 .ifPresent(newest -> check(new AccessUserCheck(newest.getAccessUsersList()), logins, findings));

@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.JoiningNode;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.proto.admin.Alarm;
 import dev.quorumgate.proto.admin.AlarmKind;
 import dev.quorumgate.proto.admin.MemberAddress;

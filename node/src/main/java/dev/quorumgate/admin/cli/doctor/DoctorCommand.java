@@ -87,7 +87,8 @@ public final class DoctorCommand extends OnlineCommand {
         } catch (CliException | StatusRuntimeException e) {
             unanswered = Optional.of(e); // show the results so far first
         }
-        UnreachableMemberFindings silent = new UnreachableMemberFindings(status.orElse(StatusReply.getDefaultInstance()));
+        UnreachableMemberFindings silent =
+                new UnreachableMemberFindings(status.orElse(StatusReply.getDefaultInstance()));
         reachable.report(silent, findings);
         List<DiagnoseReply> replies = List.of();
         try {
@@ -96,8 +97,7 @@ public final class DoctorCommand extends OnlineCommand {
         } catch (CliException e) {
             unanswered = Optional.of(e);
         }
-        List<X509Certificate> caCerts =
-                httpCaCerts == null ? List.of() : certificates("--http-ca-file", httpCaCerts);
+        List<X509Certificate> caCerts = httpCaCerts == null ? List.of() : certificates("--http-ca-file", httpCaCerts);
         HttpCheck http =
                 new HttpCheck(caCerts, status.map(StatusReply::getClusterId).orElse(""), silent, findings);
         for (String url : urls) {

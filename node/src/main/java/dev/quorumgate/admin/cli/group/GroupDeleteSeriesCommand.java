@@ -1,10 +1,10 @@
 package dev.quorumgate.admin.cli.group;
 
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
-import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.DeleteSeriesReply;
@@ -98,7 +98,8 @@ public final class GroupDeleteSeriesCommand extends OnlineCommand {
         }
         Report.Section series =
                 report.section("series").column("name", "METRIC").column("labels");
-        reply.getMatchingList().forEach(each -> series.row(Cell.of(each.getName()), CliMessages.group(each.getLabelsList())));
+        reply.getMatchingList()
+                .forEach(each -> series.row(Cell.of(each.getName()), CliMessages.group(each.getLabelsList())));
         return report;
     }
 

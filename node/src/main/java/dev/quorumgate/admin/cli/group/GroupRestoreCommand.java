@@ -1,11 +1,11 @@
 package dev.quorumgate.admin.cli.group;
 
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
-import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;

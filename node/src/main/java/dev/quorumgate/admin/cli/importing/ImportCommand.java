@@ -1,11 +1,11 @@
 package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
-import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
@@ -234,8 +234,7 @@ public final class ImportCommand extends OnlineCommand {
             }
             address = address.as(user, read("--password-file", passwordFile).replaceFirst("\\R$", ""));
         }
-        return Optional.of(
-                caFile == null ? address : address.trusting(caCerts("--source-ca-file", caFile)));
+        return Optional.of(caFile == null ? address : address.trusting(caCerts("--source-ca-file", caFile)));
     }
 
     private void sayProgress(long groups) {

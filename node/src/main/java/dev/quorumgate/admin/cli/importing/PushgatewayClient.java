@@ -99,8 +99,10 @@ final class PushgatewayClient {
 
     /** The error text in the body of a response. */
     static String excerpt(HttpResponse<InputStream> response) {
-        String location =
-                response.headers().firstValue("Location").map(to -> ", see " + to).orElse("");
+        String location = response.headers()
+                .firstValue("Location")
+                .map(to -> ", see " + to)
+                .orElse("");
         try (InputStream body = response.body()) {
             String text = new String(body.readNBytes(SHOWN_MAX), StandardCharsets.UTF_8)
                     .strip()

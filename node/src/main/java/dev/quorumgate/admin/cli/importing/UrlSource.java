@@ -75,7 +75,8 @@ public final class UrlSource implements ImportSource {
         if (response.statusCode() != OK || !type.startsWith(PROTOBUF)) {
             losses.add(
                     Loss.SCRAPE,
-                    telemetryPath + " returns " + response.statusCode() + ", " + type + PushgatewayClient.excerpt(response));
+                    telemetryPath + " returns " + response.statusCode() + ", " + type
+                            + PushgatewayClient.excerpt(response));
             return ScrapeIndex.empty();
         }
         try (InputStream body = new BufferedInputStream(new ReadTimeoutInputStream(response.body(), timeout))) {

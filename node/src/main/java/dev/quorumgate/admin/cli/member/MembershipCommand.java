@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.cli.member;
 
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.ForceOption;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
-import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.MemberProgress;

@@ -38,7 +38,8 @@ abstract class RulesFileCommand extends RulesChangeCommand {
         if (!readsStdin() && Files.notExists(Path.of(file))) {
             throw CliException.noSuchFile(file);
         }
-        return normalize(readsStdin() ? BoundedFileReader.text("stdin", System.in) : BoundedFileReader.text(Path.of(file)));
+        return normalize(
+                readsStdin() ? BoundedFileReader.text("stdin", System.in) : BoundedFileReader.text(Path.of(file)));
     }
 
     final OptionalLong ifVersion() {

@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.cli.status;
 
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
-import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;

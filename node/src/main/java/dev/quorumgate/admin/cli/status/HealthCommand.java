@@ -75,7 +75,8 @@ public final class HealthCommand extends OnlineCommand {
         Report report = new Report()
                 .fact(
                         "healthy",
-                        Cell.of(isHealthy, isHealthy ? "yes" : "degraded").in(isHealthy ? CellStyle.GOOD : CellStyle.WARNING))
+                        Cell.of(isHealthy, isHealthy ? "yes" : "degraded")
+                                .in(isHealthy ? CellStyle.GOOD : CellStyle.WARNING))
                 .fact("index", Cell.of(reply.getIndex()))
                 .fact("commit_millis", "commit time", Cell.millis(reply.getCommitMillis()));
         Report.Section members = report.section("members")

@@ -28,7 +28,8 @@ final class CertificateAuthority {
     private final X509Certificate certificate;
     private final PrivateKey key;
 
-    private CertificateAuthority(Path directory, List<X509Certificate> trusted, X509Certificate certificate, PrivateKey key) {
+    private CertificateAuthority(
+            Path directory, List<X509Certificate> trusted, X509Certificate certificate, PrivateKey key) {
         this.directory = directory;
         this.trusted = trusted;
         this.certificate = certificate;

@@ -46,7 +46,9 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
     static CertificateSubject node(String host, List<String> furtherNames) {
         require(isHost(host) || isAddress(host), host);
         furtherNames.forEach(each -> require(isHost(each.replaceFirst("^\\*\\.", "")) || isAddress(each), each));
-        return new CertificateSubject(CertificateRole.NODE, host, List.of(host)).with(furtherNames).with(OF_EVERY_NODE);
+        return new CertificateSubject(CertificateRole.NODE, host, List.of(host))
+                .with(furtherNames)
+                .with(OF_EVERY_NODE);
     }
 
     /** The name is also an alternative name if it can be one, because {@code client_allowed_sans} reads only those. */
@@ -57,7 +59,8 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
                     "expected a name such as alice or alice@example.org, of up to 64 ASCII letters, digits, dots,"
                             + " dashes and underscores, got '" + name + "'");
         }
-        return new CertificateSubject(CertificateRole.OPERATOR, name, isHost(name) || name.contains("@") ? List.of(name) : List.of());
+        return new CertificateSubject(
+                CertificateRole.OPERATOR, name, isHost(name) || name.contains("@") ? List.of(name) : List.of());
     }
 
     static CertificateSubject of(String name, X509Certificate certificate) throws CertificateParsingException {

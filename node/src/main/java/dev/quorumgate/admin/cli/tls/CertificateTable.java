@@ -24,7 +24,9 @@ final class CertificateTable {
 
     void add(Path directory, X509Certificate certificate, CertificateStatus result) throws CertificateParsingException {
         List<String> names = AlternativeNames.of(certificate).stream()
-                .map(name -> CertificateSubject.isAddress(name) ? InetAddresses.toAddrString(InetAddresses.forString(name)) : name)
+                .map(name -> CertificateSubject.isAddress(name)
+                        ? InetAddresses.toAddrString(InetAddresses.forString(name))
+                        : name)
                 .toList();
         CellStyle mood = switch (result) {
             case EXPIRED -> CellStyle.BAD;

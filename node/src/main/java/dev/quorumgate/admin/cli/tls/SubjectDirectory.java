@@ -41,7 +41,8 @@ record SubjectDirectory(String name, Path path) {
     }
 
     /** Creates what is missing. An existing certificate keeps its names, and stays if it is valid and has all the wanted ones. */
-    CertificateStatus issue(CertificateAuthority ca, CertificateSubject wanted, Instant end) throws IOException, GeneralSecurityException {
+    CertificateStatus issue(CertificateAuthority ca, CertificateSubject wanted, Instant end)
+            throws IOException, GeneralSecurityException {
         if (!hasCertificate()) {
             return create(ca, wanted, end);
         }

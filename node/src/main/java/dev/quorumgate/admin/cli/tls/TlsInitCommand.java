@@ -22,7 +22,8 @@ public final class TlsInitCommand extends TlsCommand {
         CertificateTable table = new CertificateTable();
         table.add(directory(), ca.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
         show(table.report());
-        say("keep " + directory().resolve(CertificateAuthority.KEY) + " secret, and back it up; the nodes do not need it");
+        say("keep " + directory().resolve(CertificateAuthority.KEY)
+                + " secret, and back it up; the nodes do not need it");
         say("next, create the node certificates: " + command("node HOST..."));
         return ExitCode.DONE;
     }

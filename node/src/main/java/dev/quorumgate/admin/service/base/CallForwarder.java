@@ -3,11 +3,11 @@ package dev.quorumgate.admin.service.base;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.MemberUnreachableException;
+import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
-import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.ForwardingHeader;
+import dev.quorumgate.common.grpc.RpcChannels;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -39,7 +39,8 @@ public final class CallForwarder {
     }
 
     /** Runs a call on the leader. If the leader changes in the meantime, the new one gets the call. */
-    public <Q, A> A byLeader(MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, BoundedRpcExecutor.Work<A> here)
+    public <Q, A> A byLeader(
+            MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, BoundedRpcExecutor.Work<A> here)
             throws Exception {
         return atLeader(
                 deadline, (leader, isHere) -> isHere ? here.run(deadline) : call(leader, method, request, deadline));
@@ -65,7 +66,11 @@ public final class CallForwarder {
 
     /** Runs a call on the member of this name. */
     public <Q, A> A by(
-            String name, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, BoundedRpcExecutor.Work<A> here)
+            String name,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            CallDeadline deadline,
+            BoundedRpcExecutor.Work<A> here)
             throws Exception {
         Member member = member(name);
         return member.id().equals(admin.self().id()) ? here.run(deadline) : call(member, method, request, deadline);

@@ -3,10 +3,10 @@ package dev.quorumgate.admin.service.members;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
-import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -96,7 +96,8 @@ final class JoiningNodeFinder {
     /** The first message of a change. It has the command that starts the node, unless the node already waits. It is repeated once the node waits, because only then its warning is known. */
     MemberProgress awaited(MemberAddress wanted, List<Member> members, QuorumChange quorum, boolean isDryRun) {
         Optional<JoiningNode> found = find(wanted);
-        return ProgressMessages.awaited(wanted, isDryRun || found.isEmpty() ? startCommand(wanted, members) : "", quorum)
+        return ProgressMessages.awaited(
+                        wanted, isDryRun || found.isEmpty() ? startCommand(wanted, members) : "", quorum)
                 .toBuilder()
                 .setWarning(found.map(JoiningNode::node).map(warnings).orElse(""))
                 .build();

@@ -17,8 +17,8 @@ final class LeaderRemoval {
      *
      * @throws NotLeaderException if another voter leads now
      */
-    static void transferLeadership(ClusterAdmin admin, Member removed, MembershipSafetyCheck guard, CallDeadline deadline)
-            throws Exception {
+    static void transferLeadership(
+            ClusterAdmin admin, Member removed, MembershipSafetyCheck guard, CallDeadline deadline) throws Exception {
         if (!removed.id().equals(admin.self().id())) {
             return;
         }

@@ -5,11 +5,11 @@ import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.QuorumMessages;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.RefusedException;
-import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.proto.admin.AddMemberRequest;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -138,7 +138,8 @@ public final class MembershipCalls {
         if (known.isEmpty()) {
             return false;
         }
-        if (!JoiningNodeFinder.isAt(known.get(), wanted) || newNodes.find(wanted).isPresent()) {
+        if (!JoiningNodeFinder.isAt(known.get(), wanted)
+                || newNodes.find(wanted).isPresent()) {
             throw Status.ALREADY_EXISTS
                     .withDescription(wanted.getName() + " is a member at "
                             + known.get() + "; to replace it: quorumgate member replace "

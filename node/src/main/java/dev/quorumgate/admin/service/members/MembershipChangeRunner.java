@@ -53,7 +53,8 @@ final class MembershipChangeRunner {
     }
 
     /** Starts a change, and writes its result to the audit log. */
-    CompletableFuture<Long> start(ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
+    CompletableFuture<Long> start(
+            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
         Actor operator = OperatorIdentity.current();
         CompletableFuture<Long> changed = membership.change(from, to, why, progress);
         Futures.whenDone(

@@ -4,8 +4,8 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.QuorumChange;
@@ -68,7 +68,8 @@ final class MembershipSafetyCheck {
 
     /** Checks that the voters with a permission to stop can still use it after a change. */
     private void requireMajorityAfterStops(
-            String action, ClusterConfiguration from, ClusterConfiguration to, Predicate<NodeId> isHealthy) throws RefusedException {
+            String action, ClusterConfiguration from, ClusterConfiguration to, Predicate<NodeId> isHealthy)
+            throws RefusedException {
         Predicate<NodeId> mayStop =
                 id -> view.of(id).filter(NodeReport::mayStop).isPresent();
         Optional<String> stopping = to.voters().stream()

@@ -5,12 +5,12 @@ import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.cluster.model.ChangeInProgressException;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.RefusedException;
-import dev.quorumgate.cluster.model.MemberUnreachableException;
-import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -54,8 +54,8 @@ final class ReplaceCall {
         MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
         Optional<Member> oldMember = before.named(request.getLeaving());
         Optional<Member> there = before.named(wanted.getName())
-                .filter(member ->
-                        JoiningNodeFinder.isAt(member, wanted) && newNodes.find(wanted).isEmpty());
+                .filter(member -> JoiningNodeFinder.isAt(member, wanted)
+                        && newNodes.find(wanted).isEmpty());
         if (!hasSameName && oldMember.isPresent() && there.isPresent()) {
             requireHalfDone(oldMember.get(), there.get(), before);
         }
@@ -161,7 +161,8 @@ final class ReplaceCall {
         }
     }
 
-    private static QuorumChange judge(MemberReplacement plan, ClusterConfiguration before, MembershipSafetyCheck guard, String oldMember)
+    private static QuorumChange judge(
+            MemberReplacement plan, ClusterConfiguration before, MembershipSafetyCheck guard, String oldMember)
             throws RefusedException {
         Member newMember = plan.newMember();
         boolean isIn = before.has(newMember.id());
@@ -190,7 +191,11 @@ final class ReplaceCall {
 
     /** Waits for the new node. */
     private Member awaitNode(
-            MemberReplacement plan, MemberAddress wanted, ClusterConfiguration before, long waitMillis, CallDeadline deadline)
+            MemberReplacement plan,
+            MemberAddress wanted,
+            ClusterConfiguration before,
+            long waitMillis,
+            CallDeadline deadline)
             throws Exception {
         JoiningNode waiting = newNodes.await(wanted, waitMillis, deadline, before.all());
         ClusterConfiguration now = admin.configuration();
@@ -229,7 +234,10 @@ final class ReplaceCall {
 
     /** Makes the remaining changes. Returns the log index of the last configuration. */
     private long take(
-            MemberReplacement plan, String forceClusterId, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
+            MemberReplacement plan,
+            String forceClusterId,
+            CallDeadline deadline,
+            FlowControlledStream<MemberProgress> out)
             throws Exception {
         while (true) {
             ClusterConfiguration now = admin.configuration();
@@ -260,8 +268,8 @@ final class ReplaceCall {
     }
 
     /** Waits until a member that was just added or promoted reports that. Only then the next voter is changed. */
-    private MembershipSafetyCheck settled(Member newMember, ClusterConfiguration now, String forceClusterId, CallDeadline deadline)
-            throws Exception {
+    private MembershipSafetyCheck settled(
+            Member newMember, ClusterConfiguration now, String forceClusterId, CallDeadline deadline) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLING_SECONDS);
         while (true) {
             MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, forceClusterId, deadline);

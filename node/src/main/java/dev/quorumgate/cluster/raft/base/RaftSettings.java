@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.raft.base;
 
 import dev.quorumgate.cluster.model.ForeignMembership;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.tls.MutualTls;
 import java.nio.file.Path;
 import java.time.Duration;

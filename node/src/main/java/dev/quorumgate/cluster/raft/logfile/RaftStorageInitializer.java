@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.logfile;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.storage.directory.DataLayout;
@@ -42,7 +42,8 @@ public final class RaftStorageInitializer {
      * @param members the voters
      * @param term of the entry with the index {@code index}, the last one in the snapshot
      */
-    public static void write(Path storage, UUID clusterId, InitialMembers members, long term, long index, Snapshot snapshot)
+    public static void write(
+            Path storage, UUID clusterId, InitialMembers members, long term, long index, Snapshot snapshot)
             throws IOException {
         Path group = DataLayout.group(storage, clusterId.toString());
         Files.createDirectories(group);

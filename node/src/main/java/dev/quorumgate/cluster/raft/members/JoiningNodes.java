@@ -2,8 +2,8 @@ package dev.quorumgate.cluster.raft.members;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.JoiningNode;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.command.LogFormat;

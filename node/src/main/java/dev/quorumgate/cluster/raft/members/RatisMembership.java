@@ -3,10 +3,10 @@ package dev.quorumgate.cluster.raft.members;
 import dev.quorumgate.cluster.model.ChangeInProgressException;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.Membership.ChangeProgress;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
@@ -120,8 +120,8 @@ public final class RatisMembership implements AutoCloseable {
 
     private CompletableFuture<Long> submit(ClusterConfiguration from, ClusterConfiguration to) {
         if (!division.isStable() || division.members().index() != from.index()) {
-            return CompletableFuture.failedFuture(
-                    new ChangeInProgressException("the membership has changed in the meantime; check it and try again"));
+            return CompletableFuture.failedFuture(new ChangeInProgressException(
+                    "the membership has changed in the meantime; check it and try again"));
         }
         if (to.all().stream().map(Member::name).distinct().count() < to.all().size()) {
             // Ratis checks this too late: it would keep the change in progress forever.

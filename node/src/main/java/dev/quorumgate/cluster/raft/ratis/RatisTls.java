@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.raft.ratis;
 
 import dev.quorumgate.common.tls.CipherOrder;
-import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
+import dev.quorumgate.common.tls.MutualTls;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.read;
 
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.raft.apply.AppliedIndex;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;

@@ -29,7 +29,8 @@ public final class SnapshotRequests implements AutoCloseable {
 
     private volatile long forgottenIndex = -1;
 
-    public SnapshotRequests(RatisDivision division, SnapshotWriter writer, Checkpoints checkpoints, RaftSettings settings) {
+    public SnapshotRequests(
+            RatisDivision division, SnapshotWriter writer, Checkpoints checkpoints, RaftSettings settings) {
         this.division = division;
         this.writer = writer;
         this.checkpoints = checkpoints;

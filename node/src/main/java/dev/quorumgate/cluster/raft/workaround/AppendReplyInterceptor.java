@@ -76,7 +76,8 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Responses<Q, A> responses = new Responses<>(call);
-        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(responses, headers)) {
+        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(
+                next.startCall(responses, headers)) {
             @Override
             @SuppressWarnings("unchecked") // converts one AppendEntriesRequestProto into another
             public void onMessage(Q sent) {

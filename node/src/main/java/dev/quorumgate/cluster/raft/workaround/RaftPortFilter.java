@@ -29,7 +29,8 @@ public final class RaftPortFilter {
      * @param tls empty for none
      * @param waitsForItsVote whether the server is blocked by its {@link VoteFile}
      */
-    public RaftPortFilter(NodeId self, Optional<RatisTls> tls, AppendReplyInterceptor.Log log, BooleanSupplier waitsForItsVote) {
+    public RaftPortFilter(
+            NodeId self, Optional<RatisTls> tls, AppendReplyInterceptor.Log log, BooleanSupplier waitsForItsVote) {
         this.waitsForItsVote = waitsForItsVote;
         this.self = self;
         this.tls = tls;

@@ -40,7 +40,8 @@ public final class VoteFileRepair {
     public static void repair(RaftSettings settings, Path group, long lastTerm) throws IOException {
         if (settings.joinState() != RaftSettings.JoinState.MEMBER) {
             throw new IOException("file '" + file(group) + "' with the term and the vote is empty; "
-                    + RejoinInstructions.steps(settings.self().name()) + ", or 'member add' if it has never been a member");
+                    + RejoinInstructions.steps(settings.self().name())
+                    + ", or 'member add' if it has never been a member");
         }
         long term = lastTerm + SKIPPED_TERMS;
         VoteFile.write(

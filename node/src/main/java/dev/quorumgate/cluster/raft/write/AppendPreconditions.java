@@ -30,7 +30,8 @@ public final class AppendPreconditions {
     private volatile boolean hasAsked;
 
     /** @param entryBytesMax size of the largest log entry that this node can store */
-    public AppendPreconditions(RatisDivision division, ClusterLogFormat commonFormat, WriteAdmission admission, int entryBytesMax) {
+    public AppendPreconditions(
+            RatisDivision division, ClusterLogFormat commonFormat, WriteAdmission admission, int entryBytesMax) {
         this.division = division;
         this.commonFormat = commonFormat;
         this.admission = admission;

@@ -41,7 +41,8 @@ final class BatchInFlight {
         this.progress = progress;
         this.proposal = new Proposal(
                 id,
-                CommandCodec.encode(commands.stream().map(PendingCommand::command).toList()));
+                CommandCodec.encode(
+                        commands.stream().map(PendingCommand::command).toList()));
     }
 
     List<PendingCommand> commands() {

@@ -2,17 +2,17 @@ package dev.quorumgate.cluster.raft.write;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
-import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.BatchingQueue;
-import dev.quorumgate.common.concurrent.SuspendAwareInstant;
-import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.PauseDetector;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
@@ -58,7 +58,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private final Supplier<Optional<String>> refusal;
     private final Sender sender;
     private final ByteString clientId = Proposal.newClientId();
-    private final PendingCommandLimiter held = new PendingCommandLimiter(HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.COMMANDS));
+    private final PendingCommandLimiter held =
+            new PendingCommandLimiter(HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.COMMANDS));
     private final CommandTimeoutPolicy progress;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("command-log");
     private final BatchingQueue<PendingCommand> arrivals = new BatchingQueue<>(() -> thread.run(this::sendMore));
@@ -163,7 +164,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
             }
         }
         // While commands wait, a timer or the end of a batch wakes this thread anyway.
-        int enough = inFlight > 0 ? LingerPolicy.ENOUGH_COMMANDS : Math.min(linger.expected(), LingerPolicy.ENOUGH_COMMANDS);
+        int enough =
+                inFlight > 0 ? LingerPolicy.ENOUGH_COMMANDS : Math.min(linger.expected(), LingerPolicy.ENOUGH_COMMANDS);
         int missing = inFlight < IN_FLIGHT_MAX ? Math.max(1, enough - waiting.size()) : Integer.MAX_VALUE;
         arrivals.wakeAt(waiting.isEmpty() ? 1 : missing);
         sweepLater();
@@ -259,7 +261,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
         if (batch.commands().size() == 1) {
             batch.commands().get(0).fail(new NotAppendedException(reason));
         } else {
-            waiting.putBack(batch.commands().stream().map(PendingCommand::onItsOwn).toList());
+            waiting.putBack(
+                    batch.commands().stream().map(PendingCommand::onItsOwn).toList());
         }
         finish(batch);
     }

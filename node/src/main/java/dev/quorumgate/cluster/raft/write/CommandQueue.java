@@ -36,7 +36,10 @@ final class CommandQueue {
     private String lastRefusal = "";
 
     CommandQueue(
-            Duration timeout, CommandTimeoutPolicy progress, Supplier<Duration> leaderless, Supplier<Optional<String>> refusal) {
+            Duration timeout,
+            CommandTimeoutPolicy progress,
+            Supplier<Duration> leaderless,
+            Supplier<Optional<String>> refusal) {
         this.timeout = timeout;
         this.progress = progress;
         this.leaderless = leaderless;

@@ -1,14 +1,14 @@
 package dev.quorumgate.cluster.raft.write;
 
 import com.google.protobuf.ByteString;
-import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.apply.BatchResultCache;
+import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.base.LeaderLog;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
 import java.time.Duration;
@@ -69,7 +69,8 @@ public final class EntryAppender implements AutoCloseable {
     private long lastCallId;
     private int inFlight;
 
-    private record Attempt(Proposal batch, int commands, SuspendAwareInstant arrived, CompletableFuture<ProposeResult> result) {}
+    private record Attempt(
+            Proposal batch, int commands, SuspendAwareInstant arrived, CompletableFuture<ProposeResult> result) {}
 
     /**
      * @param checks {@link AppendPreconditions#refusal}

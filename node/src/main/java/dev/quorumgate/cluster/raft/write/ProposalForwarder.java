@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.write;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.FencingState;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;

@@ -45,7 +45,8 @@ public record FailureCause(
         Cause cause = failed.isPing()
                 ? Cause.EXIT_CODE
                 : failed.kind() == Run.Kind.CONDITION_MET || failed.isOfProcess() ? Cause.CONDITION : Cause.REFUSED;
-        return new FailureCause(cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output, failed.host());
+        return new FailureCause(
+                cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output, failed.host());
     }
 
     public static FailureCause of(GroupingKey key, FailureCondition.Match match, long pushedAtNanos) {
@@ -65,7 +66,8 @@ public record FailureCause(
     }
 
     public static FailureCause ofGauge(Group group, String reason) {
-        return new FailureCause(Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + " (last_success)", "", "", "");
+        return new FailureCause(
+                Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + " (last_success)", "", "", "");
     }
 
     public static FailureCause unfinished(GroupingKey key, PingHistory.Start start, Duration limit, String log) {

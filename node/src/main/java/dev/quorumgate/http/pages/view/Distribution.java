@@ -70,8 +70,8 @@ public record Distribution(
         int buckets = (int) counts.getCount();
         double most = counts.getMax();
         List<Row> rows = first.stream()
-                .map(bucket ->
-                        new Row(bucket.bounds(), DisplayFormat.value(bucket.count()), BarChart.percent(bucket.count(), most)))
+                .map(bucket -> new Row(
+                        bucket.bounds(), DisplayFormat.value(bucket.count()), BarChart.percent(bucket.count(), most)))
                 .toList();
         boolean isNative = NativeBucketRows.isNative(stored);
         return new Distribution(

@@ -54,7 +54,8 @@ public final class Links {
     }
 
     static String selector(String metric, List<Label> labels) {
-        String start = NameRules.LEGACY.allowsLabel(metric) ? metric + "{" : "{__name__=" + SearchQuery.quoted(metric) + ",";
+        String start =
+                NameRules.LEGACY.allowsLabel(metric) ? metric + "{" : "{__name__=" + SearchQuery.quoted(metric) + ",";
         return labels.stream()
                 .map(label -> SearchQuery.labelName(label.name()) + "=" + SearchQuery.quoted(label.value()))
                 .collect(Collectors.joining(",", start, "}"));

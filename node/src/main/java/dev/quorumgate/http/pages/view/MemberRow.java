@@ -1,10 +1,10 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.storage.directory.NodeId;
@@ -120,8 +120,8 @@ public final class MemberRow {
     }
 
     public String disk() {
-        return ifAnswered(
-                () -> DisplayFormat.bytes(Math.max(0, report.disk().totalBytes())) + " in total; pushes are rejected below "
+        return ifAnswered(() ->
+                DisplayFormat.bytes(Math.max(0, report.disk().totalBytes())) + " in total; pushes are rejected below "
                         + DisplayFormat.bytes(Math.max(0, report.disk().reserveBytes())));
     }
 

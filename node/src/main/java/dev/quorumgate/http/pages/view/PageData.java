@@ -14,7 +14,8 @@ import java.util.List;
  * @param members the reports of the members
  * @param refused the refused pushes in these reports, the latest first
  */
-public record PageData(StateView groups, ClusterView members, List<RefusedPush> refused, JobEvaluator judge, Instant now) {
+public record PageData(
+        StateView groups, ClusterView members, List<RefusedPush> refused, JobEvaluator judge, Instant now) {
     public static PageData of(StateView groups, ClusterView members, Permissions user, Instant now) {
         return new PageData(groups, members, members.refusedPushes(), new JobEvaluator(groups, user, now), now);
     }

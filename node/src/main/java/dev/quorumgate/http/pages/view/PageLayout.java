@@ -1,8 +1,8 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

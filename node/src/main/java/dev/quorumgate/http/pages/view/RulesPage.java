@@ -2,8 +2,8 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.rules.RuleKey;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
@@ -43,7 +43,8 @@ public record RulesPage(List<Row> rows, boolean isComplete) {
         List<Rule> rules = view.rules().document().list();
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
-            int groups = new SearchQuery(rule.selector(), List.of()).groups(view).size();
+            int groups =
+                    new SearchQuery(rule.selector(), List.of()).groups(view).size();
             ActiveRules.Usage used = view.rules().usage().get(i);
             List<Limit> limits = Stream.of(
                             new Limit("groups", used.groups(), rule.limits().groups()),

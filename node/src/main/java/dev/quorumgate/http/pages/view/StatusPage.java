@@ -68,8 +68,10 @@ public record StatusPage(
         facts.add(new Fact("Conflicting metrics not exposed", DisplayFormat.count(latest.withheldCount())));
         facts.add(new Fact("Data size", DisplayFormat.bytes(node.message().getStoreBytes())));
         facts.add(new Fact(
-                "Log since the latest snapshot", DisplayFormat.bytes(node.message().getLogBytes())));
-        facts.add(new Fact("Trash size", DisplayFormat.bytes(latest.history().trash().bytes())));
+                "Log since the latest snapshot",
+                DisplayFormat.bytes(node.message().getLogBytes())));
+        facts.add(new Fact(
+                "Trash size", DisplayFormat.bytes(latest.history().trash().bytes())));
         NodeReport.Disk disk = node.disk();
         if (disk.freeBytes() >= 0) {
             facts.add(new Fact(
@@ -115,8 +117,8 @@ public record StatusPage(
                                     : ", " + DisplayFormat.latency(meanOf(it.commitTime(), it.commits())) + " each")));
             facts.add(new Fact(
                     "Log writes synced to disk",
-                    DisplayFormat.count(it.logSyncs()) + ", median " + DisplayFormat.latency(it.logSyncMedian()) + ", p99 "
-                            + DisplayFormat.latency(it.logSyncP99())));
+                    DisplayFormat.count(it.logSyncs()) + ", median " + DisplayFormat.latency(it.logSyncMedian())
+                            + ", p99 " + DisplayFormat.latency(it.logSyncP99())));
         });
         return facts;
     }

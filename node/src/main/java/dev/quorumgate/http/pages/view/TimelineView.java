@@ -154,11 +154,12 @@ public record TimelineView(List<PastRun> runs) {
                     .map(duration ->
                             (int) Math.max(BAR_MIN, Math.round(BAR_MAX * (double) duration.toMillis() / longest)))
                     .orElse(BAR_WITHOUT_DURATION);
-            String title = DisplayFormat.second(run.time()) + ": " + run.result().word()
-                    + run.duration()
-                            .map(duration -> " after " + Units.duration(duration))
-                            .orElse("")
-                    + (run.reason().isEmpty() ? "" : ", " + DisplayFormat.cut(run.reason(), 100));
+            String title =
+                    DisplayFormat.second(run.time()) + ": " + run.result().word()
+                            + run.duration()
+                                    .map(duration -> " after " + Units.duration(duration))
+                                    .orElse("")
+                            + (run.reason().isEmpty() ? "" : ", " + DisplayFormat.cut(run.reason(), 100));
             bars.add(new Bar(run.result().word(), 10 * (RunHistory.KEPT - runs.size() + bars.size()), height, title));
         }
         return bars;

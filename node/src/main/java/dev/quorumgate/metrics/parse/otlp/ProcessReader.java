@@ -2,11 +2,11 @@ package dev.quorumgate.metrics.parse.otlp;
 
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.Warning;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import java.util.EnumSet;

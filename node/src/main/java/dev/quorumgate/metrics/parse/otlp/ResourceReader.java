@@ -1,13 +1,13 @@
 package dev.quorumgate.metrics.parse.otlp;
 
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;

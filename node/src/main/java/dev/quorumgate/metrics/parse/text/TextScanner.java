@@ -281,7 +281,8 @@ public final class TextScanner {
         return new MalformedPushException(
                 "text format parsing error in line " + line + ": " + message,
                 ErrorExcerpt.of(body, end, line, Math.min(place, end)),
-                ConfusableCharacters.at(body, place, contentEnd).orElse(isInQuotes() ? ErrorHints.QUOTED_LINE : advice));
+                ConfusableCharacters.at(body, place, contentEnd)
+                        .orElse(isInQuotes() ? ErrorHints.QUOTED_LINE : advice));
     }
 
     /** Whether a byte has no meaning at the end of a line. */

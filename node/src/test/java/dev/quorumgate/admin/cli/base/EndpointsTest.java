@@ -22,8 +22,9 @@ class EndpointsTest {
     @ValueSource(strings = {"backup save FILE", "member add n4=127.0.0.1:1:2 --wait=1h"})
     void connectingEndsAfterTheTimeout(String command, @TempDir Path directory) throws Exception {
         try (ServerSocket frozen = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-            List<String> arguments = new ArrayList<>(List.of(
-                    command.replace("FILE", directory.resolve("backup").toString()).split(" ")));
+            List<String> arguments = new ArrayList<>(
+                    List.of(command.replace("FILE", directory.resolve("backup").toString())
+                            .split(" ")));
             arguments.addAll(List.of("--timeout=200ms", "--endpoints=127.0.0.1:" + frozen.getLocalPort()));
             StringWriter out = new StringWriter();
 

@@ -48,7 +48,8 @@ class UnreachableMemberFindingsTest {
 
     @Test
     void namesTheNetworkIfAnotherMemberGetsAnAnswer() {
-        UnreachableMemberFindings silent = new UnreachableMemberFindings(status(3, 2).build());
+        UnreachableMemberFindings silent =
+                new UnreachableMemberFindings(status(3, 2).build());
         Findings findings = new Findings();
 
         silent.takeReach(
@@ -64,7 +65,8 @@ class UnreachableMemberFindingsTest {
 
     @Test
     void takesOnlyTheAddressesOfSilentMembers() {
-        UnreachableMemberFindings silent = new UnreachableMemberFindings(status(3, 2).build());
+        UnreachableMemberFindings silent =
+                new UnreachableMemberFindings(status(3, 2).build());
 
         assertThat(silent.takeEndpoint("127.0.0.3:9192")).isTrue();
         assertThat(silent.takeEndpoint("127.0.0.3:9193")).isFalse();

@@ -33,7 +33,8 @@ public final class BackupCommands {
 
     public static List<Command> of(Group group, long savedAtNanos, PushRules flags) throws Exception {
         List<EncodedCommand> commands = new ArrayList<>();
-        for (PushRequest part : GroupSplitter.of(group, new GroupSplitter.Context(savedAtNanos, false, Optional.empty()))) {
+        for (PushRequest part :
+                GroupSplitter.of(group, new GroupSplitter.Context(savedAtNanos, false, Optional.empty()))) {
             Command command = PushCommands.command(
                     GroupingKey.of(part.getLabelsList().stream()
                             .map(label -> new Label(label.getName(), label.getValue()))

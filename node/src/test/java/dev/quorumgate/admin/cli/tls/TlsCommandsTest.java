@@ -56,7 +56,8 @@ class TlsCommandsTest {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
                     .isEqualTo("rw-------");
         }
-        assertThat(directory.resolve("host1").toFile().list()).containsExactlyInAnyOrder("ca.crt", "tls.crt", "tls.key");
+        assertThat(directory.resolve("host1").toFile().list())
+                .containsExactlyInAnyOrder("ca.crt", "tls.crt", "tls.key");
     }
 
     @Test

@@ -20,7 +20,8 @@ class MemberReplacementTest {
     private static final Member N5 = member("n5~00000005");
     private static final Member NEW_N2 = member("n2~00000002");
 
-    private static final ClusterConfiguration THREE = new ClusterConfiguration(7, List.of(member("n1"), N2, member("n3")), List.of());
+    private static final ClusterConfiguration THREE =
+            new ClusterConfiguration(7, List.of(member("n1"), N2, member("n3")), List.of());
 
     @Test
     void asksAWorkingMemberLast() {

@@ -232,7 +232,8 @@ class LogCheckTest {
 
     @Test
     void refusesALogThatEndsBeforeTheNotedEntry() throws Exception {
-        try (AppliedIndexFile applied = new AppliedIndexFile(storage.resolve("raft").resolve(CLUSTER))) {
+        try (AppliedIndexFile applied =
+                new AppliedIndexFile(storage.resolve("raft").resolve(CLUSTER))) {
             applied.entryApplied(15);
             applied.entryApplied(11); // once more, after a start
         }

@@ -2,8 +2,8 @@ package dev.quorumgate.cluster.raft.logfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.FreePorts;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.AnyWrite;
 import dev.quorumgate.cluster.raft.Neighbours;
 import dev.quorumgate.cluster.raft.RaftNode;

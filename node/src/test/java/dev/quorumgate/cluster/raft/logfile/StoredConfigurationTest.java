@@ -3,8 +3,8 @@ package dev.quorumgate.cluster.raft.logfile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.InitialMembers;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LiveFiles;
 import dev.quorumgate.cluster.raft.TestNode;
 import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
@@ -133,7 +133,8 @@ class StoredConfigurationTest {
             case GARBAGE -> Files.write(file, new byte[] {(byte) 0xFF, 0, 1});
             case MISSING -> Files.delete(file);
             case OUTDATED ->
-                RaftStorageInitializer.writeConfiguration(file, new InitialMembers(List.of(new Member("n1", "127.0.0.1", 1, 2))), 1, 0);
+                RaftStorageInitializer.writeConfiguration(
+                        file, new InitialMembers(List.of(new Member("n1", "127.0.0.1", 1, 2))), 1, 0);
         }
     }
 

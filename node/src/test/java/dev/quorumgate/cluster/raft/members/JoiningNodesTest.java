@@ -3,8 +3,8 @@ package dev.quorumgate.cluster.raft.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.JoiningNode;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.storage.directory.NodeId;

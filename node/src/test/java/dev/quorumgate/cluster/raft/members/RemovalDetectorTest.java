@@ -18,7 +18,8 @@ class RemovalDetectorTest {
 
     @Test
     void treatsAnUnconfirmedRemovalAsAFailureOfRaft() {
-        RemovalDetector watch = new RemovalDetector("c1", settings(), new NoPeers(), (fault, detail) -> faults.add(fault));
+        RemovalDetector watch =
+                new RemovalDetector("c1", settings(), new NoPeers(), (fault, detail) -> faults.add(fault));
 
         watch.report(NodeFaults.Fault.REMOVED, "by a configuration that is not committed");
 

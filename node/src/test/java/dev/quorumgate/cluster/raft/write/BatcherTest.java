@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.log.CommandAbandonedException;
+import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
-import dev.quorumgate.cluster.log.CommandTooLargeException;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
@@ -594,8 +594,12 @@ class BatcherTest {
     void withdrawsAnAttemptWhoseCommandsHaveTimedOut() {
         CompletableFuture<ProposeResult> attempt = new CompletableFuture<>();
         batcher.close();
-        batcher =
-                new Batcher(COMMAND_BYTES_MAX, Duration.ofMillis(500), SuspendAwareInstant::now, Optional::empty, new OnlySending() {
+        batcher = new Batcher(
+                COMMAND_BYTES_MAX,
+                Duration.ofMillis(500),
+                SuspendAwareInstant::now,
+                Optional::empty,
+                new OnlySending() {
                     @Override
                     public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                         return attempt;
