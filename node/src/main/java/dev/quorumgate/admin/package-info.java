@@ -1,4 +1,4 @@
-/** The admin port, and the command line that calls it. {@code docs/internals/admin.md} explains the decisions. */
+/** The gRPC admin service and its command-line client. See {@code docs/internals/admin.md} for the design. */
 @NullMarked
 package dev.quorumgate.admin;
 

@@ -65,22 +65,25 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The commands for operators: {@code quorumgate VERB}. */
+/**
+ * The entry point for {@code quorumgate COMMAND}. Builds the picocli command tree, runs the requested command, and maps
+ * failures to error messages and exit codes.
+ */
 public final class Cli {
     private static final String NAME = "quorumgate";
 
     private static final List<String> COMMANDS = CommandGroups.commands();
 
-    /** A strong reference, so that the level of the logger stays. */
+    /** A strong reference, because the logger would lose its log level if it were garbage collected. */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
     private Cli() {}
 
     /** Runs a command and returns its exit code. */
     public static int run(List<String> arguments, PrintWriter out, PrintWriter err) {
-        GRPC.setLevel(Level.OFF); // the failed call reports the same
+        GRPC.setLevel(Level.OFF); // a failed call reports the same error
         CommandLine root = arguments.isEmpty() || !COMMANDS.contains(arguments.get(0))
-                ? tree().addSubcommand("serve", new Root()) // it is not for this command, but may have been meant
+                ? tree().addSubcommand("serve", new Root()) // only so that it can be suggested
                 : treeOf(arguments.get(0));
         try {
             return root.setOut(out).setErr(err).execute(arguments.toArray(String[]::new));
@@ -90,12 +93,12 @@ public final class Cli {
         }
     }
 
-    /** The usage. */
+    /** Returns the top-level help text, which lists the commands. */
     public static String usage() {
         return tree().getUsageMessage(Ansi.OFF);
     }
 
-    /** The text of {@code quorumgate help flags}. */
+    /** Returns the output of {@code quorumgate help flags}. */
     public static String sharedFlags() {
         CommandLine any = new CommandLine(new StatusCommand());
         return "Flags that most commands share:\n"
@@ -111,12 +114,15 @@ public final class Cli {
         return command(command).getSubcommands().keySet();
     }
 
-    /** All commands. */
+    /** Builds the complete command tree. */
     public static CommandLine tree() {
         return treeOf(COMMANDS.toArray(String[]::new));
     }
 
-    /** Building all commands takes longer than running most of them. */
+    /**
+     * Builds a tree with only the given top-level commands, because building all commands takes longer than running
+     * most of them.
+     */
     private static CommandLine treeOf(String... commands) {
         CommandLine root = new CommandLine(new Root());
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);

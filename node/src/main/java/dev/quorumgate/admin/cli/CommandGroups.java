@@ -23,7 +23,7 @@ final class CommandGroups {
         return GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
     }
 
-    /** Lists the subcommands of the root under their headings, each with the first line of its description. */
+    /** Renders the top-level commands under their headings, each with the first line of its description. */
     static String render(Help root) {
         Map<String, Help> subcommands = root.subcommands();
         StringBuilder text = new StringBuilder();

@@ -10,12 +10,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Finds the words of a command among its flags, so that {@code --endpoints X member list} means {@code member list --endpoints X}. */
+/**
+ * Finds the command and subcommand names among the flags, so that {@code --endpoints X member list} means
+ * {@code member list --endpoints X}.
+ */
 public final class SubcommandFinder {
     private static final Set<String> OF_THE_PROGRAM =
             Set.of("--", "--check", "--version", "-h", "--help", "--help-long", "--help-man");
 
-    /** It has the flags that most commands share, and no others. */
+    /** The spec of {@code status}, which has exactly the flags that most commands share. */
     private final CommandSpec common = new CommandLine(new StatusCommand()).getCommandSpec();
 
     private final List<String> words = new ArrayList<>();
@@ -25,7 +28,10 @@ public final class SubcommandFinder {
         this.rest = new ArrayList<>(arguments);
     }
 
-    /** Returns the arguments with the words of the command first. The arguments of a node stay as they are. */
+    /**
+     * Returns the arguments with the command and subcommand names moved to the front. Arguments that start a node are
+     * returned unchanged.
+     */
     public static List<String> first(List<String> arguments) {
         boolean hasEarlyFlag = arguments.stream()
                 .limit(2)
@@ -45,13 +51,16 @@ public final class SubcommandFinder {
         return Stream.concat(found.words.stream(), found.rest.stream()).toList();
     }
 
-    /** Whether most commands have this flag, which a node has not. */
+    /** Returns true if the argument is a flag that most CLI commands share, and that {@code serve} does not accept. */
     public static boolean isCommonFlag(String argument) {
         return isFlagOfCommand(argument)
                 && new SubcommandFinder(List.of()).commonFlag(argument).isPresent();
     }
 
-    /** The flags of a node have a dot in their names. */
+    /**
+     * Returns true unless the flag is a top-level flag such as {@code --help}, or a node flag, whose name contains a
+     * dot.
+     */
     private static boolean isFlagOfCommand(String argument) {
         return !OF_THE_PROGRAM.contains(argument) && !nameOf(argument).contains(".");
     }
@@ -65,8 +74,8 @@ public final class SubcommandFinder {
     }
 
     /**
-     * Takes the next word of the command, and returns whether it is one of these. A word after an unknown flag is its value, unless it is one
-     * of these.
+     * Consumes the next positional argument, and returns true if it is a valid command name. An argument after an
+     * unknown flag is skipped as that flag's value, unless it is a valid command name.
      */
     private boolean take(Set<String> known) {
         boolean mayBeValue = false;
@@ -76,7 +85,9 @@ public final class SubcommandFinder {
                 Optional<OptionSpec> flag = commonFlag(argument);
                 boolean isBare = !argument.contains("=");
                 mayBeValue = flag.isEmpty() && isBare;
-                i += isBare && flag.filter(each -> each.arity().min() > 0).isPresent() ? 1 : 0;
+                if (isBare && flag.filter(each -> each.arity().min() > 0).isPresent()) {
+i++; // skip the flag's value
+}
             } else if (known.contains(argument) || !mayBeValue) {
                 words.add(rest.remove(i));
                 return known.contains(argument);

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Creates a backup file that only its owner can read. It gets its name once it is complete, checked and on disk. */
+/**
+ * Atomically creates a backup file that only its owner can read. The data goes to a temporary file, which is renamed
+ * after it has been synced and verified.
+ */
 final class BackupOutput {
     private BackupOutput() {}
 
@@ -23,7 +26,7 @@ final class BackupOutput {
     }
 
     static BackupFile.Facts write(Path file, Content content, Check check) throws IOException {
-        // two commands may write the same file
+        // The PID keeps concurrent commands with the same target file apart.
         Path unfinished = file.resolveSibling(
                 file.getFileName() + "." + ProcessHandle.current().pid() + ".part");
         try {

@@ -16,11 +16,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The common output of the commands for backup files. */
+/** Builds the report and the warnings that the backup and recovery commands share. */
 final class BackupReport {
     private BackupReport() {}
 
-    /** Adds the facts of a backup. */
+    /** Returns a report with the backup's metadata, size and checksum. */
     static Report of(Path file, BackupFile.Facts facts) {
         BackupManifest manifest = facts.manifest();
         return new Report()
@@ -40,7 +40,10 @@ final class BackupReport {
                 .fact("sha256", Cell.of(facts.sha256()));
     }
 
-    /** A warning if the restored rules name users, because a backup does not contain the web configuration. */
+    /**
+     * Returns a warning if the restored rules name users, but the start flags lack {@code --web.config.file}. A backup
+     * does not contain the web configuration.
+     */
     static Optional<String> neededUsers(BackupRestorer restore, List<String> startFlags) {
         List<String> users = AccessUserCheck.of(restore.rules()).named();
         return users.isEmpty() || startFlags.stream().anyMatch(flag -> flag.startsWith("--web.config.file="))
@@ -50,7 +53,10 @@ final class BackupReport {
                         + " start command, or clients get 403");
     }
 
-    /** A warning if a cluster from this backup would have its time frozen. */
+    /**
+     * Returns a warning if the backup's cluster time is at least a minute in the future, which would freeze the time of
+     * a restored cluster.
+     */
     static Optional<String> futureTimes(BackupFile.Facts facts) {
         Duration ahead = Duration.between(
                 Instant.now(),

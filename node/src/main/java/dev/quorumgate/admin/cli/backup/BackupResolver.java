@@ -19,19 +19,22 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Finds the backup that a directory on the command line stands for. */
+/** Resolves a command-line path to a backup file. A directory stands for the newest backup that it contains. */
 public final class BackupResolver {
     static final String DESCRIPTION = "A backup file, or a directory to use its newest backup.";
 
-    /** The clock of a node may be this far ahead. A later backup was taken with a wrong clock, and counts as the oldest. */
+    /**
+     * How far a node's clock may be ahead. A backup dated further in the future was taken with a wrong clock, and sorts
+     * as the oldest.
+     */
     private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
     private BackupResolver() {}
 
-    /** A backup with its header. */
+    /** A backup file and its manifest. */
     public record Found(Path file, BackupManifest manifest) {}
 
-    /** Returns the backups in a directory, the newest one first. */
+    /** Returns the backups in a directory, newest first. Skips unreadable files with a warning. */
     public static List<Found> in(Path directory, Consumer<String> warnings) throws IOException {
         List<Found> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.qgb")) {
@@ -50,7 +53,7 @@ public final class BackupResolver {
         return found;
     }
 
-    /** Returns a file itself, or the newest backup in a directory. */
+    /** Returns the path itself if it is a file, or the newest backup in it if it is a directory. */
     static Path newest(Path path, Consumer<String> warnings) throws IOException {
         if (!Files.isDirectory(path)) {
             BackupReport.requireFile(path);
@@ -68,7 +71,7 @@ public final class BackupResolver {
         return found.get(0).file;
     }
 
-    /** Returns a further line of a message for each cluster. */
+    /** Returns a message suffix that names the newest backup of each cluster, on separate lines. */
     public static String newestOfEachCluster(List<Found> newestFirst) {
         Map<String, Path> newest = new LinkedHashMap<>();
         newestFirst.forEach(each -> newest.putIfAbsent(each.manifest.clusterId(), each.file));

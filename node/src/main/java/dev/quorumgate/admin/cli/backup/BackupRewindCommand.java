@@ -15,7 +15,9 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code backup rewind}: the way back after a leader's clock was ahead. */
+/**
+ * {@code backup rewind}: copies a backup and resets its future timestamps, to recover after a leader's clock was ahead.
+ */
 @Command(
         name = "rewind",
         description = {

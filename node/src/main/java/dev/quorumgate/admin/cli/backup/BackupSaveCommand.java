@@ -31,7 +31,9 @@ import picocli.CommandLine.Parameters;
             "The cluster keeps accepting pushes. The file appears once it is complete and verified."
         })
 public final class BackupSaveCommand extends OnlineCommand {
-    /** A node may wait this long for all acknowledged pushes, and for its disk to take a snapshot. */
+    /**
+     * The minimum timeout for the first chunk. The node must first apply all acknowledged pushes and take a snapshot.
+     */
     private static final Duration FIRST_PART = Duration.ofSeconds(45);
 
     private static final Path STANDARD_OUTPUT = Path.of("-");

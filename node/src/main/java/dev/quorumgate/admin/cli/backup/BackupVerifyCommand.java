@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code backup verify}: checks whether a node can start from a file. */
+/** {@code backup verify}: checks that a node could start from a backup file. */
 @Command(
         name = "verify",
         description =

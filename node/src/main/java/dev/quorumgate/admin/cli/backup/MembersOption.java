@@ -7,20 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The flag {@code --members}: the members of a new cluster. */
+/** Parses the {@code --members} flag, which lists the members of a new cluster. */
 final class MembersOption {
     static final String DESCRIPTION = "Members of the new cluster, as in --cluster.initial-members of a node:"
             + " NAME=HOST:RAFTPORT[:ADMINPORT],...";
 
-    /** The default addresses of a node. */
+    /** The default Raft port of a node. */
     private static final int RAFT_PORT = 9191;
 
     private MembersOption() {}
 
     /**
-     * The list of members.
+     * Parses a member list.
      *
-     * @param node that must be in it
+     * @param node the name of a member that the list must contain
      * @param error creates the exception for an invalid list
      */
     static InitialMembers parse(String text, String node, Function<String, ? extends RuntimeException> error) {
@@ -34,7 +34,9 @@ final class MembersOption {
         return members;
     }
 
-    /** A node that is only reachable from its own machine, with the name and address of a first start without flags. */
+    /**
+     * Returns a member with the loopback address and default ports, like a node that is first started without flags.
+     */
     static Member alone(String node, Function<String, ? extends RuntimeException> error) {
         String list = node + "=127.0.0.1:" + RAFT_PORT;
         return parse(list, node, error).all().get(0);

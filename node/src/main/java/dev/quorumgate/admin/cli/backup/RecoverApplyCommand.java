@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code recover apply}: creates a new cluster from the remaining data. */
+/** {@code recover apply}: creates a new cluster from the data directories that survived a loss of quorum. */
 @Command(
         name = "apply",
         description = {
@@ -138,7 +138,10 @@ public final class RecoverApplyCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    /** A new cluster shuts out the members of the old one, so this must not be the first attempt. */
+    /**
+     * Rejects an unnecessary or unsafe recovery, unless {@code --force} is given. Recovery is a last resort, because
+     * the new cluster excludes the members of the old cluster.
+     */
     private void requireSense(RecoveryPlan plan, RunningVoters presence) throws RefusedForSafetyException {
         String clusterId = plan.best().identity().clusterId();
         if (force.clusterId().equals(clusterId)) {
@@ -169,14 +172,17 @@ public final class RecoverApplyCommand extends CliCommand {
         }
     }
 
-    /** The previous flags that still apply. Another node needs other flags, and so does a node that moves. */
+    /**
+     * Returns the flags of the last startup that still apply. No flags apply to a different member, and the address
+     * flags do not apply to a member whose address changes.
+     */
     private static ServeCommandLine before(RecoveryPlan plan, ServeCommandLine lastStart, Member node) {
         boolean isWhereItWas = plan.configuration().voters().stream()
                 .anyMatch(voter -> voter.toString().equals(node.toString()));
         if (!plan.best().identity().node().equals(node.name())) {
             return new ServeCommandLine(List.of());
         }
-        if (lastStart.flags().isEmpty()) { // older versions do not store them
+        if (lastStart.flags().isEmpty()) { // older versions do not store the flags
             return lastStart
                     .with("cluster.listen-address", node.raftAddress())
                     .with("admin.listen-address", node.adminAddress());
@@ -184,7 +190,7 @@ public final class RecoverApplyCommand extends CliCommand {
         return isWhereItWas ? lastStart : lastStart.without(ADDRESSES);
     }
 
-    /** The node as its cluster knew it. */
+    /** Returns the named voter, with the addresses that it had in the old cluster. */
     private Member self(RecoveryPlan plan, String node) {
         String list = plan.configuration().voters().stream()
                 .filter(voter -> voter.name().equals(node))

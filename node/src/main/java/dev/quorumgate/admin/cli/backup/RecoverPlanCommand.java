@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code recover plan}: shows the remaining data, and what a recovery would lose. */
+/** {@code recover plan}: compares the surviving data directories, and shows what a recovery would lose. */
 @Command(
         name = "plan",
         description = {

@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.recovery.SkippedCommand;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Writes a recovery plan. */
+/** Formats a recovery plan for the {@code recover} commands. */
 final class RecoveryReport {
     private static final String MANUAL = "see 'An entry cannot be applied' in docs/operating/recovery.md";
 
@@ -90,7 +90,7 @@ final class RecoveryReport {
         faults.remaining().ifPresent(error -> report.fact("remaining_error", Cell.of(error)));
     }
 
-    /** Returns the next step for a log with faults. */
+    /** Returns advice for the operator when the Raft log contains commands that cannot be applied. */
     static String advice(ApplyFaults faults) {
         return faults.first() + ". "
                 + faults.remaining()

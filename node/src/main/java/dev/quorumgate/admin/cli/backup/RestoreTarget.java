@@ -18,14 +18,15 @@ import java.util.function.UnaryOperator;
 /**
  * The data directory and the member that a backup is restored for.
  *
- * @param members of the new cluster; empty for a single node
- * @param service the systemd service on this machine, even if it has another data directory
+ * @param members the members of the new cluster, or empty for a single node
+ * @param service the settings of this machine's systemd service, even if it uses another data directory
  */
 record RestoreTarget(Path storage, String node, Optional<InitialMembers> members, Optional<MemberSettings> service) {
     private static final String DEFAULT_NODE = "n1";
 
     /**
-     * Completes the options of the command. For the data directory of the service, its settings are the defaults.
+     * Resolves the target from the command's options. If the data directory belongs to the systemd service, the
+     * service's settings are the defaults.
      *
      * @param usage creates the exception for invalid options
      */
@@ -56,14 +57,21 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
         return new RestoreTarget(storage, node, members.map(text -> MembersOption.parse(text, node, usage)), service);
     }
 
-    /** A node that is started by hand beside the service serves the same data, so it gets the same protection. */
+    /**
+     * Returns the command that starts the restored node. A node that is started manually next to the systemd service
+     * serves the same data, so it inherits the service's security flags.
+     */
     String startCommand(UnaryOperator<ServeCommandLine> withMembership) {
         return owner().isPresent()
                 ? "sudo systemctl start quorumgate"
                 : withMembership.apply(new ServeCommandLine(securityFlags())).toString();
     }
 
-    /** Restored files get the owner of their directory, and the unit corrects the owner only in its default directory. */
+    /**
+     * Creates the data directory if it belongs to the systemd service, and changes its owner from root to the service's
+     * user. Restored files inherit the directory's owner, and the unit corrects ownership only in its default
+     * directory.
+     */
     void createForService() throws IOException {
         if (owner().isEmpty()
                 || !Files.getOwner(Files.createDirectories(storage)).getName().equals("root")) {
@@ -79,7 +87,10 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
         }
     }
 
-    /** What the operator must change in the settings of the service before it can start with the restored data. */
+    /**
+     * Returns the changes that the operator must make to the systemd service's settings before it can start with the
+     * restored data.
+     */
     List<String> serviceChanges() {
         List<String> changes = new ArrayList<>();
         service.flatMap(MemberSettings::errors).ifPresent(errors -> changes.add("correct " + errors));

@@ -10,7 +10,7 @@ import dev.quorumgate.proto.admin.CreateSnapshotRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code snapshot create}. */
+/** {@code snapshot create}: takes a snapshot on one member or on all members. */
 @Command(
         name = "create",
         description =

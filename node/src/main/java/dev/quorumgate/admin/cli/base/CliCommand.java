@@ -23,7 +23,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The base of all commands: help, output format, and two streams, one for data and one for messages. */
+/**
+ * The base class of all CLI commands. Provides the help and output format flags, and prints data to stdout and messages
+ * to stderr.
+ */
 @CommandLine.Command(
         synopsisHeading = "usage: ",
         descriptionHeading = "%n",
@@ -32,7 +35,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         usageHelpWidth = 120)
 public abstract class CliCommand implements Callable<Integer> {
-    /** The names of the output formats. */
+    /** The output format names, for shell completion. */
     static final class Formats extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 
@@ -61,7 +64,7 @@ public abstract class CliCommand implements Callable<Integer> {
             usageHelp = true,
             description = "Show this help.",
             order = 109)
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean isHelpWanted;
 
     /** Runs the command. Errors are thrown as {@link CliException}. */
@@ -97,13 +100,13 @@ public abstract class CliCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints a message beside the data. */
+    /** Prints a message to stderr, with control characters escaped. */
     protected final void say(String text) {
         err().println(ControlCharacters.escape(text));
         err().flush();
     }
 
-    /** Reads the file that a flag names. */
+    /** Reads the text file that a flag specifies. A missing file is a usage error. */
     protected final String read(String flag, Path file) throws IOException {
         try {
             return UnicodeText.decode(Files.readAllBytes(file));
@@ -112,7 +115,7 @@ public abstract class CliCommand implements Callable<Integer> {
         }
     }
 
-    /** Trust in servers whose certificates are signed by the authorities in that file. */
+    /** Returns a TLS client context that trusts the CA certificates in the given PEM file. */
     protected final SSLContext caCerts(String flag, Path file) throws IOException, GeneralSecurityException {
         return CaCertificates.clientContext(certificates(flag, file));
     }
@@ -125,7 +128,7 @@ public abstract class CliCommand implements Callable<Integer> {
         }
     }
 
-    /** A mistake on the command line that picocli does not detect. */
+    /** Returns an exception for a usage error that picocli does not detect. */
     protected final CommandLine.ParameterException usage(String text) {
         return new CommandLine.ParameterException(spec.commandLine(), text);
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Texts that several commands use. */
+/** Formats the messages and report cells that several commands share. */
 public final class CliMessages {
     private CliMessages() {}
 
@@ -46,12 +46,11 @@ public final class CliMessages {
         return safety.getSoundVoters() < safety.getVoters() ? CellStyle.WARNING : CellStyle.GOOD;
     }
 
-    /** The name of a protobuf enum constant, in lower case. */
     public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** {@code {job="a",zone="eu"}}, like a PromQL selector. */
+    /** Returns a report cell that shows labels as a PromQL selector, such as {@code {job="a",zone="eu"}}. */
     public static Cell group(List<Label> labels) {
         Map<String, Object> data = new LinkedHashMap<>();
         labels.forEach(label -> data.put(label.getName(), label.getValue()));
@@ -62,7 +61,7 @@ public final class CliMessages {
         return Cell.of(data, text);
     }
 
-    /** A time from Unix nanoseconds; 0 for never. */
+    /** Returns a report cell for a Unix timestamp in nanoseconds, where 0 means never. */
     public static Cell time(long nanos) {
         return nanos == 0 ? Cell.nothing() : Cell.time(Instant.ofEpochSecond(0, nanos), Instant.now());
     }

@@ -12,10 +12,11 @@ import picocli.CommandLine.Option;
 
 /**
  * A command with the flags for connecting to a cluster. Most commands need one connection, and extend
- * {@link OnlineCommand}. A command that waits for the user connects for each step, so that the wait has no timeout.
+ * {@link OnlineCommand}. An interactive command reconnects for each step, so that waiting for the user does not count
+ * toward the timeout.
  */
 public abstract class ClusterCommand extends CliCommand {
-    /** The additional time for a command that concerns many groups, which the cluster does in steps. */
+    /** The additional timeout for an operation on many groups, which the cluster processes incrementally. */
     protected static final Duration STEPS = Duration.ofMinutes(2);
 
     @Option(
@@ -47,12 +48,14 @@ public abstract class ClusterCommand extends CliCommand {
             order = 96)
     private boolean isVerbose;
 
-    /** Calls that share a connection and a timeout. */
+    /** A sequence of RPCs that share a connection and a timeout. */
     protected interface Calls<T> {
         T run(Endpoints endpoints) throws Exception;
     }
 
-    /** The timeout of {@link #withEndpoints}. A command that waits for something adds its own time. */
+    /**
+     * Returns the overall timeout of {@link #withEndpoints}. Long-running commands override this method to extend it.
+     */
     protected Duration maxWait() {
         return timeout;
     }
@@ -61,7 +64,7 @@ public abstract class ClusterCommand extends CliCommand {
         return timeout;
     }
 
-    /** Whether a call may have had its effect although it failed. */
+    /** Returns true if the failed call may still have taken effect. */
     protected static boolean isOutcomeUnknown(StatusRuntimeException failure) {
         return ServerErrors.of(failure).exitCode() == ExitCode.UNKNOWN;
     }
@@ -81,7 +84,7 @@ public abstract class ClusterCommand extends CliCommand {
     }
 
     private Endpoints connect() {
-        // Other endpoints may belong to another cluster.
+        // Explicit endpoints may belong to another cluster than the local service.
         Optional<LocalService> service = endpoints.stream().allMatch(String::isBlank)
                 ? LocalService.of(System.getenv(), Machine.LOCAL)
                 : Optional.empty();

@@ -10,9 +10,15 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The help of a command. It describes the command's own flags, and only names those that most commands share. */
+/**
+ * Renders the help of a command. Describes the command-specific flags, but lists only the names of the flags that most
+ * commands share.
+ */
 public final class CommandHelp extends Help {
-    /** The flags of {@link CliCommand}, {@link ClusterCommand} and {@link TlsFlags} have at least this order. */
+    /**
+     * The lowest picocli {@code order} of the shared flags in {@link CliCommand}, {@link ClusterCommand} and
+     * {@link TlsFlags}.
+     */
     private static final int SHARED_ORDER = 90;
 
     private static final int NAMES_IN_A_LINE = 7;
@@ -48,7 +54,7 @@ public final class CommandHelp extends Help {
         return text.toString();
     }
 
-    /** Describes the shared flags. */
+    /** Returns the help text for the flags that most commands share. */
     public String sharedOptionList() {
         return optionListExcludingGroups(options(true));
     }

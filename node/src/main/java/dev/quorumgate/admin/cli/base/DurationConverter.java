@@ -5,14 +5,14 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads how long a command may wait, in the format of the node's flags and rules. */
+/** Parses a timeout flag of up to 24 hours, with the same duration syntax as node flags and rules. */
 public final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
         return read(text, Duration.ofDays(1), "500ms, 15s or 1m30s, up to 24h");
     }
 
-    /** Reads how far a command looks into the past. */
+    /** Parses a maximum age, such as the value of {@code --since}, of up to 3650 days. */
     public static final class Age implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {

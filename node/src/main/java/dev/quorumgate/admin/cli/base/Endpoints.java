@@ -31,14 +31,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that a command may call, and its deadline. The command calls the first node that serves, or else the first one
- * that accepts a connection, and no other: a call that may have had an effect is never repeated.
+ * Selects and connects to one of a command's admin endpoints, and tracks the command's deadline. Prefers the first
+ * ready node, and falls back to the first node that accepts a connection. There is no automatic failover, because a
+ * call that may have taken effect must not be retried.
  */
 public final class Endpoints implements AutoCloseable {
     static {
-        // Netty would look for the logging library of the node, which starts more slowly than the call takes
+        // Otherwise Netty loads the node's logging library, which takes longer than the call itself.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
-        // and it would unpack a native library for a single connection
+        // Unpacking Netty's native library is not worthwhile for a single connection.
         System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
     }
 
@@ -55,11 +56,14 @@ public final class Endpoints implements AutoCloseable {
     private String answering = "";
 
     /**
-     * @param addresses none for the node of this machine
-     * @param localPort the admin port of that node
-     * @param timeout the time for the whole command
-     * @param attempt the time for one attempt to connect; a command that may wait for hours must not wait that long for a frozen node
-     * @param tls empty for none
+     * Normalizes the endpoint addresses and starts the command's timeout.
+     *
+     * @param addresses the admin addresses, or an empty list for the local node
+     * @param localPort the admin port of the local node
+     * @param timeout the timeout for the whole command
+     * @param attempt the timeout for one connection attempt, so that a long-running command does not wait hours for a
+     *     frozen node
+     * @param tls the TLS configuration, or empty for plaintext
      */
     Endpoints(List<String> addresses, int localPort, Duration timeout, Duration attempt, Optional<MutualTls> tls) {
         this.localPort = localPort;
@@ -80,7 +84,7 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /**
-     * The admin service of the selected node, with the remaining time as deadline.
+     * Returns an admin service stub for the selected node, with the command's remaining time as its deadline.
      *
      * @throws CliException if no node can be reached
      */
@@ -88,28 +92,28 @@ public final class Endpoints implements AutoCloseable {
         return AdminServiceGrpc.newBlockingStub(channel()).withDeadlineAfter(nanosLeft(), TimeUnit.NANOSECONDS);
     }
 
-    /** Like {@link #stub}, but with a deadline of at most {@code most}. */
+    /** Returns an admin service stub whose deadline is the command's remaining time, capped at the given limit. */
     public AdminServiceBlockingStub stub(Duration most) {
         return AdminServiceGrpc.newBlockingStub(channel())
                 .withDeadlineAfter(upTo(most).toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Like {@link #stub}, but without a deadline, for callers that set one for each step. */
+    /** Returns an admin service stub without a deadline, for callers that set a timeout for each step. */
     public AdminServiceBlockingStub stubWithoutDeadline() {
         return AdminServiceGrpc.newBlockingStub(channel());
     }
 
-    /** All endpoints, in the order in which they are tried. */
+    /** Returns all endpoints, in the order in which they are tried. */
     public List<String> addresses() {
         return addresses;
     }
 
-    /** Puts endpoints that are known to accept connections first. */
+    /** Moves endpoints that are known to accept connections to the front of the list. */
     public void prefer(List<String> open) {
         addresses = Stream.concat(open.stream(), addresses.stream()).distinct().toList();
     }
 
-    /** The selected endpoint; empty before the first call. */
+    /** Returns the address of the selected endpoint, or an empty string before the first call. */
     public String answering() {
         return answering;
     }
@@ -118,12 +122,14 @@ public final class Endpoints implements AutoCloseable {
         return Duration.ofNanos(nanosLeft());
     }
 
-    /** The remaining time, but at most {@code most}. */
     public Duration upTo(Duration most) {
         return Duration.ofNanos(Math.min(most.toNanos(), nanosLeft()));
     }
 
-    /** Selects an endpoint again, beginning with the first. For calls without effect, after a failed one. */
+    /**
+     * Closes the connection, so that the next call selects an endpoint again. Use this only to retry calls that are
+     * safe to repeat.
+     */
     public void startOver() {
         close();
         channel = null;
@@ -149,11 +155,12 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /**
-     * The next endpoint is tried while the previous ones still connect, because on a busy machine all of them may take long.
+     * Connects to the endpoints in order, with staggered starts. Earlier attempts continue while the next endpoint is
+     * tried, because every attempt may be slow on a busy machine.
      */
     private ManagedChannel connect() {
         long begun = System.nanoTime();
-        // the same time is left for the answer of each
+        // Divide the remaining time equally among the endpoints and the call itself.
         long end = begun + Math.min(attempt.toNanos(), nanosLeft() / (addresses.size() + 1) * addresses.size());
         Map<String, ManagedChannel> candidates = new LinkedHashMap<>();
         for (String address : addresses) {
@@ -183,8 +190,8 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /**
-     * Another node, if the connected one does not serve and one that does can be reached soon. The first node may still wait
-     * to join, or be isolated, and then cannot do what the others can.
+     * Returns a channel to a ready node if one is found quickly, and otherwise the connected channel. The first node to
+     * accept a connection may be partitioned or waiting to join.
      */
     private ManagedChannel servingOr(ManagedChannel connected, Map<String, ManagedChannel> others) {
         if (addresses.size() == 1 || serves(connected)) {
@@ -220,7 +227,10 @@ public final class Endpoints implements AutoCloseable {
         }
     }
 
-    /** The first endpoint with a connection; empty if the time is up or none can be reached. */
+    /**
+     * Waits for a candidate to connect, and returns its address. Returns an empty string if the deadline passes or all
+     * candidates fail.
+     */
     private static String firstReady(Map<String, ManagedChannel> candidates, long end) {
         Semaphore changes = new Semaphore(0);
         try {
@@ -244,7 +254,10 @@ public final class Endpoints implements AutoCloseable {
         return "";
     }
 
-    /** A status call has no effect, and on a failed channel it returns the reason at once. */
+    /**
+     * Returns an exception that explains why a channel has not connected. Uses a status call, which has no side effects
+     * and immediately reports the cause on a failed channel.
+     */
     private CliException whyNot(ManagedChannel candidate, String address, long timeoutNanos) {
         if (candidate.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
             return new CliException(

@@ -6,15 +6,15 @@ public enum ExitCode {
     FAILED(1),
     USAGE(2),
     NOT_FOUND(3),
-    /** No endpoint answers. */
+    /** No endpoint responds. */
     UNREACHABLE(4),
     NO_QUORUM(5),
-    /** Refused for safety. */
+    /** The command was rejected for safety. */
     REFUSED(6),
     AUTHENTICATION(7),
-    /** The time is up, and it is unknown whether the command had an effect. */
+    /** The command timed out or lost its connection, and may or may not have taken effect. */
     UNKNOWN(8),
-    /** The cluster works, but not all of it. */
+    /** The cluster is available, but not fully healthy. */
     DEGRADED(9);
 
     private final int number;

@@ -2,7 +2,7 @@ package dev.quorumgate.admin.cli.base;
 
 import picocli.CommandLine.Option;
 
-/** The flags of changes that the cluster may refuse for safety. */
+/** The {@code --force} and {@code --dry-run} flags, for commands whose changes may be rejected as unsafe. */
 public final class ForceOption {
     @Option(
             names = "--force",

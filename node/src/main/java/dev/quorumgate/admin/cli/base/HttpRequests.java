@@ -11,21 +11,25 @@ import java.net.http.HttpRequest;
 public final class HttpRequests {
     private HttpRequests() {}
 
-    /** Must run before the HTTP client is loaded, which reads the property once. */
+    /**
+     * Allows requests to set the {@code Host} header. Must be called before the JDK's HTTP client is loaded, because
+     * the client reads the system property only once.
+     */
     public static void allowHostHeader() {
         System.getProperties()
                 .merge("jdk.httpclient.allowRestrictedHeaders", "host", (given, own) -> given + "," + own);
     }
 
-    /** Whether the host name has an underscore, in which case {@link URI#getHost} returns null. */
+    /** Returns true if the host name contains an underscore, in which case {@link URI#getHost} returns null. */
     public static boolean hasUnderscore(URI url) {
         return String.valueOf(url.getRawAuthority()).matches("[\\w.-]*_[\\w.-]*(:\\d+)?");
     }
 
     /**
-     * Starts a request. A name with an underscore is resolved here, and sent in the Host header.
+     * Returns a request builder for the URL. A host name with an underscore is resolved here, and sent in the
+     * {@code Host} header.
      *
-     * @throws UnknownHostException if such a name cannot be used; the message says why
+     * @throws UnknownHostException if a host name with an underscore cannot be resolved, or is used with HTTPS
      */
     public static HttpRequest.Builder to(URI url) throws UnknownHostException {
         if (!hasUnderscore(url)) {

@@ -5,7 +5,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Cancels a long call when nothing has arrived for some time. */
+/** Cancels a long-running gRPC call that makes no progress within a timeout. */
 public final class IdleCallTimeout implements AutoCloseable {
     private final Context.CancellableContext context = Context.current().withCancellation();
     private final Duration timeout;
@@ -24,27 +24,31 @@ public final class IdleCallTimeout implements AutoCloseable {
     }
 
     /**
-     * Starts to watch.
+     * Starts a thread that enforces the idle timeout.
      *
-     * @param first how long the first progress may take
-     * @param timeout how long each further progress may take
-     * @param stall message for the case that nothing came
+     * @param first the maximum time until progress is first recorded
+     * @param timeout the maximum idle time after progress was recorded
+     * @param stall the start of the timeout error message, such as "no data arrived"
      */
     public static IdleCallTimeout of(Duration first, Duration timeout, String stall) {
         return new IdleCallTimeout(first, timeout, stall);
     }
 
-    /** Reports progress. */
+    /** Restarts the idle timer. */
     public void progress() {
         deadline = System.nanoTime() + timeout.toNanos();
     }
 
-    /** Calls made in it are guarded. */
+    /** An action whose gRPC calls are subject to the idle timeout. */
     public interface Calls {
         void run() throws IOException;
     }
 
-    /** Makes calls. Fails if they are cancelled. */
+    /**
+     * Runs an action, and cancels its gRPC calls if the idle timeout expires.
+     *
+     * @throws CliException if a call timed out
+     */
     public void run(Calls calls) throws IOException {
         Context before = context.attach();
         try {
@@ -75,7 +79,7 @@ public final class IdleCallTimeout implements AutoCloseable {
             broken = true;
             context.cancel(null);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the expected end
+            Thread.currentThread().interrupt(); // interrupted by close()
         }
     }
 }

@@ -9,16 +9,25 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Explains that a failed connection used a proxy. The setting is often machine-wide, and unknown to the user. */
+/**
+ * Builds advice for connections that failed while using the JVM's proxy. The proxy setting is often machine-wide, and
+ * unknown to the user.
+ */
 public final class JvmProxy {
     private JvmProxy() {}
 
-    /** Returns empty if the HTTP client connects directly. It ignores SOCKS proxies. */
+    /**
+     * Returns advice on bypassing the proxy, or empty if the JDK's HTTP client connects directly. The client ignores
+     * SOCKS proxies.
+     */
     public static Optional<String> adviceForHttp(URI url) {
         return advice(List.of(url), type -> type == Proxy.Type.HTTP);
     }
 
-    /** Returns empty if gRPC connects directly to each {@code HOST:PORT}. It uses the HTTPS proxy even without TLS. */
+    /**
+     * Returns advice on bypassing the proxy, or empty if gRPC connects directly to each {@code HOST:PORT}. gRPC uses
+     * the HTTPS proxy even without TLS.
+     */
     static Optional<String> adviceForGrpc(List<String> addresses) {
         return advice(
                 addresses.stream()
@@ -37,7 +46,7 @@ public final class JvmProxy {
         }
         InetSocketAddress proxy = (InetSocketAddress) proxyOf(proxied.get(0)).address();
         String hosts = proxied.stream().map(URI::getHost).distinct().collect(Collectors.joining("|"));
-        // The new value replaces the current one.
+        // The suggested value replaces the current value, so it must include it.
         String exempt = System.getProperty("http.nonProxyHosts", "");
         return Optional.of("the JVM is configured to connect through the proxy " + proxy.getHostString() + ":"
                 + proxy.getPort() + "; to connect directly, add '-Dhttp.nonProxyHosts="

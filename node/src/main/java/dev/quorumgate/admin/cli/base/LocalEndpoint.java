@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the node of this machine, for a command without endpoints. A member may listen only on the address that the other members use. */
+/**
+ * Finds the local node's admin address, for a command without {@code --endpoints}. Loopback is not enough, because a
+ * member may listen only on the address that the other members use.
+ */
 final class LocalEndpoint {
 
     private static final String LOOPBACK = "127.0.0.1";
@@ -17,7 +20,10 @@ final class LocalEndpoint {
 
     private LocalEndpoint() {}
 
-    /** The addresses to try. With TLS, the names of the machine come first, because a certificate may have no IP address. */
+    /**
+     * Returns the admin addresses to try for the local node. With TLS, host names come first, because the node's
+     * certificate may contain no IP address.
+     */
     static List<String> find(Machine machine, int port, boolean usesTls) {
         Optional<String> open = firstOpen(List.of(LOOPBACK), port).or(() -> firstOpen(machine.addresses(), port));
         List<String> hosts = new ArrayList<>();

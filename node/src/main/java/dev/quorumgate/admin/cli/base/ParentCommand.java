@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A command with subcommands, such as {@code member list}. */
+/** A command that only groups subcommands, such as {@code member} in {@code member list}. */
 @CommandLine.Command(
         synopsisHeading = "usage: ",
         descriptionHeading = "%n",
@@ -22,10 +22,9 @@ public final class ParentCommand implements Runnable {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean isHelpWanted;
 
-    /** A command with its subcommands. */
     public static CommandLine of(String noun, String description, List<CliCommand> commands) {
         CommandLine group = new CommandLine(new ParentCommand());
         group.getCommandSpec().name(noun).usageMessage().description(description);
@@ -33,7 +32,7 @@ public final class ParentCommand implements Runnable {
         return group;
     }
 
-    /** Called only without a subcommand. */
+    /** Throws a usage error, because picocli calls this method only if no subcommand was given. */
     @Override
     public void run() {
         throw new CommandLine.ParameterException(

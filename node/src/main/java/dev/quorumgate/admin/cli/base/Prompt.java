@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Asks questions in an interactive terminal. */
+/** Asks the user for confirmation in an interactive terminal. */
 public final class Prompt {
     private final BufferedReader in;
     private final PrintWriter err;
@@ -22,10 +22,10 @@ public final class Prompt {
     }
 
     /**
-     * Returns a prompt, unless the command may be unattended: a standard stream is redirected, it runs in the
-     * background, or {@code CI} is set. Many CI systems run their jobs in a pseudo-terminal.
+     * Returns a prompt, or empty if the command may be unattended: a standard stream is redirected, the process runs in
+     * the background, or {@code CI} is set. Many CI systems run their jobs in a pseudo-terminal.
      *
-     * @param isStdinData whether the command reads its data from stdin, which may then be redirected
+     * @param isStdinData true if the command reads its data from stdin, which may then be redirected
      */
     public static Optional<Prompt> ifInteractive(PrintWriter err, boolean isStdinData) {
         if (System.getenv("CI") != null
@@ -44,7 +44,7 @@ public final class Prompt {
         }
     }
 
-    /** Returns true for "y" or "yes", and the default for an empty line. */
+    /** Asks a yes/no question. Returns true for "y" or "yes", and the default for an empty line. */
     public boolean confirm(String question, boolean byDefault) throws IOException {
         err.print(question + (byDefault ? " [Y/n] " : " [y/N] "));
         err.flush();

@@ -15,9 +15,9 @@ import io.grpc.protobuf.StatusProto;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Turns failed calls into messages and exit codes. */
+/** Maps failed gRPC calls to error messages and exit codes. */
 public final class ServerErrors {
-    /** gRPC's text for a server that speaks HTTP/1. */
+    /** The start of gRPC's error message when the server speaks HTTP/1. */
     private static final String HTTP_1 = "First received frame was not SETTINGS";
 
     private ServerErrors() {}
@@ -48,7 +48,7 @@ public final class ServerErrors {
         };
     }
 
-    /** A connection that could not be established. */
+    /** Returns the exception for a connection that could not be established. */
     static CliException unreachable(String address, StatusRuntimeException failure) {
         Optional<String> ofTls = HandshakeFailureLogger.reason(failure);
         if (ofTls.isPresent()) {
@@ -66,7 +66,7 @@ public final class ServerErrors {
                                 : reason + advice(reason)));
     }
 
-    /** For ports that speak another protocol. */
+    /** Returns a hint to use TLS if the server closed or reset the connection, and otherwise an empty string. */
     private static String advice(String reason) {
         return Stream.of("Connection reset", "Connection closed", "Network closed")
                         .anyMatch(reason::contains)
@@ -83,7 +83,7 @@ public final class ServerErrors {
         }
         return HandshakeFailureLogger.reason(failure)
                 .map(reason -> new CliException(ExitCode.AUTHENTICATION, reason))
-                // there was a connection, and it may have carried the call
+                // The connection was established, so the node may have received the call.
                 .orElseGet(() -> new CliException(
                         ExitCode.UNKNOWN,
                         "the connection was lost (" + text + "); it is unknown whether the "
@@ -96,10 +96,11 @@ public final class ServerErrors {
             words.append("\n  now    ").append(describe(refusal.getQuorum().getBefore()));
             words.append("\n  after  ").append(describe(refusal.getQuorum().getAfter()));
             int tolerance = refusal.getQuorum().getAfter().getTolerance();
-            words.append(
-                    tolerance < 0
-                            ? ": the cluster could no longer accept writes"
-                            : tolerance == 0 ? ": the next failure stops the cluster" : "");
+            if (tolerance < 0) {
+words.append(": the cluster could no longer accept writes");
+} else if (tolerance == 0) {
+words.append(": the next failure stops the cluster");
+}
         }
         if (!refusal.getInstead().isEmpty()) {
             words.append("\ninstead: ").append(refusal.getInstead());
@@ -125,7 +126,7 @@ public final class ServerErrors {
                     return Optional.of(each.unpack(kind));
                 } catch (InvalidProtocolBufferException e) {
                     return Optional
-                            .empty(); // from a version that reports it differently; the text has the same information
+                            .empty(); // another version's encoding; the message has the same information
                 }
             }
         }

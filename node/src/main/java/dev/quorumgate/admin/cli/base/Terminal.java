@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Whether the standard streams are terminals. It asks the operating system, because {@link System#console} is slow, and does not
- * distinguish terminals from Java 22 on.
+ * Detects whether the standard streams are terminals, and the terminal's width. Queries the operating system, because
+ * {@link System#console} is slow, and does not indicate a terminal from Java 22 on.
  */
 public final class Terminal {
     static final int STDIN = 0;
@@ -22,12 +22,11 @@ public final class Terminal {
 
     private Terminal() {}
 
-    /** Whether output may have colours. */
     static boolean isColoured() {
         return System.getenv("NO_COLOR") == null && !"dumb".equals(System.getenv("TERM")) && isTerminal(STDOUT);
     }
 
-    /** The number of columns; empty if the output is not a terminal. */
+    /** Returns the terminal's width in columns, or empty if stdout is not a terminal. */
     public static OptionalInt width() {
         if (!isTerminal(STDOUT)) {
             return OptionalInt.empty();
@@ -43,7 +42,10 @@ public final class Terminal {
                 .map(Integer::valueOf);
     }
 
-    /** Returns rows and columns, such as {@code 24 80}. Java has no call for that, and shells rarely export {@code COLUMNS}. */
+    /**
+     * Returns the terminal's rows and columns from {@code stty}, such as {@code 24 80}. Java has no API for the size,
+     * and shells rarely export {@code COLUMNS}.
+     */
     private static String size() {
         try (InputStream out = new ProcessBuilder("stty", "size")
                 .redirectInput(new File("/dev/tty"))
@@ -67,8 +69,8 @@ public final class Terminal {
     }
 
     /**
-     * Whether reading from the terminal would suspend this process, as under {@code timeout}. At the end of a pipeline,
-     * sudo also starts a command in the background, but moves it to the foreground when it reads.
+     * Returns true if reading from the terminal would suspend this process, as under {@code timeout}. At the end of a
+     * pipeline, sudo also starts a command in the background, but moves it to the foreground when it reads.
      */
     static boolean isInBackground() {
         try {
@@ -87,7 +89,7 @@ public final class Terminal {
         }
     }
 
-    /** For systems without {@code /proc}, such as macOS. */
+    /** Checks a file descriptor with the shell's {@code test -t}, for systems without {@code /proc}, such as macOS. */
     private static boolean isTerminalForShell(int descriptor) {
         try {
             return new ProcessBuilder("sh", "-c", "test -t " + descriptor)

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The TLS flags of a command. If an authority is given, the command never connects without TLS. */
+/** The TLS flags of a command. If a CA certificate is given, the command never connects without TLS. */
 final class TlsFlags {
     @Option(
             names = "--tls-dir",
@@ -45,8 +45,11 @@ final class TlsFlags {
     private @Nullable Path keyFlag;
 
     /**
-     * @param service supplies the certificate if no flag or variable names one
-     * @throws CliException if the flags do not fit together, or a file is unusable
+     * Loads the client's TLS configuration, or returns empty if TLS is not configured.
+     *
+     * @param service the local systemd service, whose certificate is used if no flag or environment variable specifies
+     *     one
+     * @throws CliException if the flags are inconsistent, or a file is unusable
      */
     Optional<MutualTls> tls(Optional<LocalService> service) {
         Path caCerts = file(caCertsFlag, "QUORUMGATE_TLS_CA_FILE", PemFiles::caCerts);
@@ -78,7 +81,10 @@ final class TlsFlags {
         }
     }
 
-    /** Flags take precedence over variables. Among each of these, a file takes precedence over the directory. */
+    /**
+     * Returns the path of a PEM file, or null if none is configured. The order of precedence is the file's flag,
+     * {@code --tls-dir}, the file's environment variable, and {@code QUORUMGATE_TLS_DIR}.
+     */
     private @Nullable Path file(@Nullable Path flag, String variable, Function<PemFiles, Path> inDirectory) {
         if (flag != null) {
             return flag;

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Asks all voters that are named in data directories, at the same time, whether they are running. */
+/** Probes all voters of a recovery plan in parallel, to find out which are still running. */
 public final class VoterCheck {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
 
@@ -37,7 +37,7 @@ public final class VoterCheck {
     @Mixin
     private TlsFlags tls = new TlsFlags();
 
-    /** An answer, with the leader that it names. */
+    /** A voter's probe result, and the leader that it reported, or an empty string. */
     private record Reply(RunningVoters.Response response, String leader) {
         static Reply without(Member voter, RunningVoters.Kind kind, String why) {
             return new Reply(new RunningVoters.Response(voter, kind, why), "");
@@ -45,7 +45,7 @@ public final class VoterCheck {
     }
 
     public RunningVoters of(RecoveryPlan plan) {
-        // Without a certificate, the check still sees which members listen.
+        // Without a readable key, the check can still detect which members are listening.
         Optional<MutualTls> identity = tls.tls(LocalService.of(System.getenv(), Machine.LOCAL)
                 .filter(service -> service.tls()
                         .filter(files -> Files.isReadable(files.key()))
@@ -68,7 +68,10 @@ public final class VoterCheck {
                         .orElse(""));
     }
 
-    /** The common pool may have fewer threads than there are voters, and each thread blocks. */
+    /**
+     * Runs a probe on its own thread, because probes block and the common pool may have fewer threads than there are
+     * voters.
+     */
     private static void onThread(Runnable task) {
         Thread thread = new Thread(task, "voter-check");
         thread.setDaemon(true);
@@ -103,13 +106,16 @@ public final class VoterCheck {
                     RunningVoters.Kind.LISTENS,
                     String.valueOf(ServerErrors.of(e).getMessage()));
         } catch (CliException e) {
-            // further lines explain how to name endpoints, but here these come from the directory
+            // Omit the advice about --endpoints, because this address comes from the data directory.
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
             return Reply.without(voter, RunningVoters.Kind.LISTENS, why);
         }
     }
 
-    /** A node with an empty directory at the address of a voter has a different id. */
+    /**
+     * Returns true if the status lists the voter's ID as a member. A node that has started at the voter's address with
+     * an empty data directory has a different ID.
+     */
     private static boolean isMember(Member voter, StatusReply status) {
         return status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.base;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/** Ends the process if all other timeouts fail, so that a command never hangs. */
+/** Halts the process if all other timeouts fail, so that a command never hangs. */
 final class Watchdog {
     private static final Duration GRACE = Duration.ofSeconds(1);
 
@@ -13,7 +13,7 @@ final class Watchdog {
         this.thread = thread;
     }
 
-    /** Watches until it is stopped. */
+    /** Starts a watchdog that halts the JVM shortly after the timeout, unless it is stopped first. */
     static Watchdog after(Duration timeout, PrintWriter err) {
         Thread thread = new Thread(
                 () -> {
@@ -24,7 +24,7 @@ final class Watchdog {
                         err.flush();
                         Runtime.getRuntime().halt(ExitCode.UNKNOWN.number());
                     } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt(); // the expected end
+                        Thread.currentThread().interrupt(); // interrupted by stop()
                     }
                 },
                 "watchdog");

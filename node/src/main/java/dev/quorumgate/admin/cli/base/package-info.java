@@ -1,5 +1,5 @@
 /**
- * What all commands share: flags, connections, errors and exit codes. Start at
+ * Shared infrastructure for CLI commands: flags, connections, errors and exit codes. Start at
  * {@link dev.quorumgate.admin.cli.base.CliCommand}.
  */
 @NullMarked

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.complete;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 
-/** Completion for bash, and for zsh, which can load the same script. */
+/** Generates the completion script for bash, which zsh can also load. */
 public final class BashScript {
     private BashScript() {}
 

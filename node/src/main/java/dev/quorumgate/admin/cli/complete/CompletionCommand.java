@@ -19,14 +19,13 @@ import picocli.CommandLine.Parameters;
             "  fish: quorumgate completion fish | source"
         })
 public final class CompletionCommand extends CliCommand {
-    /** The supported shells. */
     enum Shell {
         BASH,
         ZSH,
         FISH
     }
 
-    /** The names of the shells on the command line. */
+    /** The completion candidates for the {@code SHELL} argument. */
     static final class Shells extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 
@@ -40,7 +39,6 @@ public final class CompletionCommand extends CliCommand {
 
     private final Supplier<CommandLine> commands;
 
-    /** @param commands builds all commands of the program */
     public CompletionCommand(Supplier<CommandLine> commands) {
         this.commands = commands;
     }

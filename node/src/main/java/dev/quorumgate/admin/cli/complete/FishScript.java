@@ -9,7 +9,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Completion for fish: a line for each command and flag, with the commands after which it applies. */
+/**
+ * Generates the completion script for fish: one {@code complete} line for each command and flag, conditional on the
+ * preceding subcommands.
+ */
 public final class FishScript {
     private final StringBuilder text = new StringBuilder();
     private final String program;
@@ -58,8 +61,8 @@ public final class FishScript {
     }
 
     /**
-     * The condition for a completion: after all words of {@code path} and, if more words may follow, before any of {@code
-     * next}.
+     * Returns a fish condition that holds when the command line contains every command in the path, but none of the
+     * subcommands that may follow.
      */
     private static String condition(List<String> path, List<String> next) {
         List<String> parts = new ArrayList<>();
@@ -84,7 +87,7 @@ public final class FishScript {
         return flags.toString();
     }
 
-    /** The values to offer: known words, a file, or nothing. */
+    /** Returns the fish options that complete a flag's value with fixed candidates, with file names, or not at all. */
     private static String argument(ArgSpec argument) {
         if (argument.completionCandidates() != null) {
             return " -x -a " + quoted(String.join(" ", argument.completionCandidates()));
@@ -92,7 +95,10 @@ public final class FishScript {
         return isFile(argument) ? " -r -F" : " -x";
     }
 
-    /** The option types that also accept {@code -} for a standard stream; their Java type is not that of a file. */
+    /**
+     * Returns true if the argument is a file path. Also checks the label, because an argument that accepts {@code -}
+     * for a standard stream may be declared as a string.
+     */
     private static boolean isFile(ArgSpec argument) {
         return argument.type() == Path.class || argument.paramLabel().equals("FILE");
     }

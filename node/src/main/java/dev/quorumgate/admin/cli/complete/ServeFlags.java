@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Describes {@code serve} for completion. A node reads its flags without picocli, to read them as the Pushgateway does. */
+/**
+ * Builds a picocli model of {@code serve}, only for shell completion. A node parses its flags without picocli, to stay
+ * compatible with the Pushgateway.
+ */
 final class ServeFlags {
     private ServeFlags() {}
 

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Checks that the users of the access rules can log in, and that all members have the same users. */
+/** Checks that the users in the access rules can authenticate, and that all members have the same users. */
 final class AccessCheck {
     private static final String ACCESS = "access";
 
     private AccessCheck() {}
 
-    /** Leaves out the members whose version does not report their users. */
+    /** Checks the members' users against the newest access rules. Skips members whose version does not report users. */
     static void run(List<DiagnoseReply> replies, Findings findings) {
         List<DiagnoseReply> known =
                 replies.stream().filter(DiagnoseReply::hasLogins).toList();
@@ -38,7 +38,7 @@ final class AccessCheck {
             }
         }
         if (!problems.isEmpty()) {
-            return; // they already name the members that differ
+            return; // the problems already name the members that differ
         }
         Map<AuthenticationConfig, List<String>> members = AccessUserCheck.membersByLogins(logins);
         String found = members.entrySet().stream()

@@ -5,7 +5,7 @@ import dev.quorumgate.proto.admin.DiagnoseReply;
 import java.time.Duration;
 import java.util.List;
 
-/** Checks the scheduled backups of the members that take some. */
+/** Checks that scheduled backups succeed on the members that have them enabled. */
 final class BackupCheck {
     private static final String BACKUPS = "backups";
 

@@ -4,7 +4,7 @@ import dev.quorumgate.admin.cli.output.Cell;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Checks how long a certificate is still valid. */
+/** Reports certificates that have expired or expire soon. */
 final class CertificateCheck {
     static final String SERVED_ADVICE =
             "renew and install it, and reload the load balancer if it serves this URL; see docs/security.md#renew-certificates";
@@ -28,7 +28,10 @@ final class CertificateCheck {
         check(which, end, URGENT, NODE_ADVICE);
     }
 
-    /** Checks the certificate that clients see at a URL. A short-lived one is usually renewed automatically, so it is never urgent. */
+    /**
+     * Checks the certificate that clients see at a URL. A short-lived certificate is usually renewed automatically, so
+     * its approaching expiry is only a warning.
+     */
     void served(String subject, Instant start, Instant end) {
         check(subject, end, start.plus(ADVISED).isAfter(end) ? Duration.ZERO : URGENT, SERVED_ADVICE);
     }

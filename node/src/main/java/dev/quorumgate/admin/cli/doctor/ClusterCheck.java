@@ -18,10 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * Checks the members: whether enough of them are healthy, the addresses under which others look for them, and the problems
- * that they report.
- */
+/** Checks the cluster status: the quorum, and the members' roles, alarms, advertised addresses and versions. */
 public final class ClusterCheck {
     private static final String QUORUM = "quorum";
     private static final String ADDRESSES = "addresses";
@@ -37,7 +34,6 @@ public final class ClusterCheck {
         this.findings = findings;
     }
 
-    /** Checks what a node reports about the whole cluster. */
     static void run(StatusReply status, UnreachableMemberFindings silent, Findings findings) {
         ClusterCheck check = new ClusterCheck(status, silent, findings);
         if (!hasCluster(status)) {
@@ -50,12 +46,14 @@ public final class ClusterCheck {
         check.versions();
     }
 
-    /** Whether the answering node knows its cluster. Otherwise it waits for the first members, or to be added. */
+    /**
+     * Returns true if the responding node belongs to a cluster, and false if it is waiting to bootstrap or to be added.
+     */
     static boolean hasCluster(StatusReply status) {
         return status.getMembersList().stream().anyMatch(row -> row.getReport().getRole() != Role.WAITING);
     }
 
-    /** Names the leaders if there are several. */
+    /** Returns an error message if several members claim to be the leader. */
     public static Optional<String> severalLeaders(StatusReply status) {
         List<String> leaders = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)
@@ -67,7 +65,9 @@ public final class ClusterCheck {
                 : Optional.empty();
     }
 
-    /** Says so if the members could tolerate a failure, but too few of them have a vote. */
+    /**
+     * Returns an error message if the cluster has enough members to tolerate a failure, but too few of them are voters.
+     */
     public static Optional<String> missingVotes(StatusReply status) {
         int voters = status.getQuorum().getVoters();
         int members = memberAddresses(status).size();
@@ -148,7 +148,10 @@ public final class ClusterCheck {
         }
     }
 
-    /** Whether a silent voter may have led until just now. A member that has had no leader for long raises an alarm. */
+    /**
+     * Returns true if a voter is unreachable and no member has raised the {@code NO_LEADER} alarm yet. The unreachable
+     * voter may then have been the leader until just now.
+     */
     private boolean isElecting() {
         return silent.voters() > 0
                 && status.getMembersList().stream()
@@ -249,7 +252,10 @@ public final class ClusterCheck {
                 memberAddresses(status).stream().map(Member::of).toList());
     }
 
-    /** A waiting node is left out, because it may have the address of the member that it will replace. */
+    /**
+     * Returns the addresses of all members. Omits joining nodes, which may have the address of the member that they
+     * will replace.
+     */
     private static List<MemberAddress> memberAddresses(StatusReply status) {
         return status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code doctor}: looks for problems around the cluster. */
+/** {@code doctor}: diagnoses problems in the cluster and its environment. */
 @Command(
         name = "doctor",
         description = {
@@ -85,7 +85,7 @@ public final class DoctorCommand extends OnlineCommand {
         try {
             status = Optional.of(endpoints.stub().status(StatusRequest.getDefaultInstance()));
         } catch (CliException | StatusRuntimeException e) {
-            unanswered = Optional.of(e); // show the results so far first
+            unanswered = Optional.of(e); // rethrown after the findings are printed
         }
         UnreachableMemberFindings silent =
                 new UnreachableMemberFindings(status.orElse(StatusReply.getDefaultInstance()));
@@ -128,7 +128,7 @@ public final class DoctorCommand extends OnlineCommand {
         if (names.isEmpty() && node != null) {
             throw new CliException(ExitCode.NOT_FOUND, "no member '" + node + "' responds");
         }
-        // At the same time, so that one silent node does not delay the checks of the others.
+        // Query the members in parallel, so that an unresponsive node does not delay the others.
         Map<String, CompletableFuture<DiagnoseReply>> asked = new LinkedHashMap<>();
         for (String name : names) {
             DiagnoseRequest request =

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Checks whether the endpoints of the command line accept connections. */
+/** Checks whether the command's admin endpoints accept connections. */
 final class EndpointCheck {
     private final Map<String, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
 
     /**
-     * Connects to all of them at the same time.
+     * Starts connecting to all endpoints in parallel.
      *
-     * @param timeout for the DNS lookup, and the same for the connection
+     * @param timeout the timeout for the DNS lookup, and separately for the connection
      */
     EndpointCheck(List<String> endpoints, Duration timeout) {
         for (String endpoint : endpoints) {
@@ -23,7 +23,7 @@ final class EndpointCheck {
         }
     }
 
-    /** Returns those that accept connections. */
+    /** Waits for the connection attempts, and returns the endpoints that accepted a connection. */
     List<String> open() {
         return problems.entrySet().stream()
                 .filter(each -> each.getValue().join().isEmpty())

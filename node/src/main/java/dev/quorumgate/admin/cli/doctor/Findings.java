@@ -8,11 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** The results of the checks, in their order. Used by one thread. */
+/** Collects the results of the {@code doctor} checks, in insertion order. Not thread-safe. */
 public final class Findings {
     private final List<Finding> all = new ArrayList<>();
 
-    /** The severity. */
     public enum Level {
         OK(CellStyle.GOOD),
         WARNING(CellStyle.WARNING),
@@ -30,15 +29,15 @@ public final class Findings {
     }
 
     /**
-     * A result.
+     * One result of a {@code doctor} check.
      *
-     * @param check kind of things that were checked
-     * @param where such as a member, or a job in a file
-     * @param advice empty if there is nothing to do
+     * @param check the name of the check, such as "disk"
+     * @param where the subject of the finding, such as a member or a scrape job
+     * @param advice the suggested fix, or an empty string if no action is needed
      */
     public record Finding(String check, Level level, String where, String what, String advice) {}
 
-    /** Adds that a member could not be asked about itself. */
+    /** Adds an error for a member whose diagnostics request failed. */
     public void unasked(String member, String why) {
         error(
                 "members",
@@ -59,7 +58,11 @@ public final class Findings {
         all.add(new Finding(check, Level.ERROR, where, what, advice));
     }
 
-    /** Adds that everything is fine, unless the check has added a problem since there were {@code before} results. */
+    /**
+     * Adds an OK finding, unless the check has already added other findings.
+     *
+     * @param before the value of {@link #size} when the check started
+     */
     void okUnlessMoreThan(int before, String check, String where, String what) {
         if (all.size() == before) {
             ok(check, where, what);
@@ -78,7 +81,10 @@ public final class Findings {
         return all.stream().anyMatch(each -> each.level == Level.ERROR);
     }
 
-    /** Writes only the problems, with the errors first. They are no table, because its advice would be beyond the edge of the screen. */
+    /**
+     * Returns a report of the errors, followed by the warnings. The report is not a table, because an advice column
+     * would not fit on the screen.
+     */
     Report problems() {
         Report report = new Report();
         all.stream()
@@ -100,7 +106,7 @@ public final class Findings {
                 .fact("passed", Cell.of(count(Level.OK)));
     }
 
-    /** Writes all results as a table. */
+    /** Returns a report with a table of all findings. */
     public Report report() {
         Report report = withCounts(new Report());
         Report.Section section = report.section("findings")

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The host of a {@code host:port}, IPv6 in brackets. */
+/** Splits {@code host:port} addresses and compares their hosts. An IPv6 host keeps its brackets. */
 final class Host {
     private static final long LOOKUP_MILLIS_MAX = 200;
 
@@ -22,7 +22,9 @@ final class Host {
         return address.substring(address.lastIndexOf(':') + 1);
     }
 
-    /** Whether two hosts have the same name, or an address in common. A slow lookup counts as no. */
+    /**
+     * Returns true if two hosts have the same name or share an IP address. Returns false if the DNS lookup times out.
+     */
     static boolean isSame(String one, String other) {
         return one.equalsIgnoreCase(other)
                 || CompletableFuture.supplyAsync(() -> !Collections.disjoint(addresses(one), addresses(other)))
@@ -38,7 +40,7 @@ final class Host {
         }
     }
 
-    /** By its spelling: no name is looked up. */
+    /** Returns true if the host is {@code localhost} or a literal loopback address. Performs no DNS lookup. */
     static boolean isLoopback(String host) {
         return host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
     }

@@ -37,10 +37,13 @@ final class HttpCheck {
     private static final Pattern CERTIFICATE_WANTED =
             Pattern.compile("Received fatal alert: (bad_certificate|certificate_required)");
 
-    /** nginx completes the handshake, and returns 400 with this text. */
+    /** Without a required client certificate, nginx completes the handshake and returns 400 with this message. */
     private static final String NGINX_CERTIFICATE_WANTED = "No required SSL certificate was sent";
 
-    /** With five nodes behind a balancer that picks at random, so many requests miss one of them in one of 800 runs. */
+    /**
+     * The number of requests per URL. If a load balancer picks randomly among five nodes, a given node is missed in one
+     * of 800 runs.
+     */
     private static final int REQUESTS = 30;
 
     private final SSLContext trust;
@@ -50,8 +53,10 @@ final class HttpCheck {
     private final Findings findings;
 
     /**
-     * @param caCerts the CAs for {@code https}; those of the system if empty
-     * @param clusterId empty if it is not known
+     * Creates a check for the HTTP URLs of a cluster.
+     *
+     * @param caCerts the trusted CAs for {@code https}, or an empty list for the system trust store
+     * @param clusterId the expected cluster ID, or an empty string if it is unknown
      */
     HttpCheck(List<X509Certificate> caCerts, String clusterId, UnreachableMemberFindings silent, Findings findings)
             throws GeneralSecurityException {
@@ -63,9 +68,9 @@ final class HttpCheck {
     }
 
     /**
-     * Asks whether the node is ready, and which cluster it belongs to.
+     * Checks that the URL leads to a ready node of this cluster.
      *
-     * @param url {@code http://host:port}, with a path if there is one
+     * @param url {@code http://host:port}, with an optional path prefix
      */
     void run(String url, Duration maxWait) throws InterruptedException {
         try {
@@ -123,7 +128,10 @@ final class HttpCheck {
         }
     }
 
-    /** No node knows the certificate of a load balancer, so no other check sees it. */
+    /**
+     * Checks the expiry of the certificate chain served at a URL. No other check covers a load balancer's certificate,
+     * because the nodes do not know it.
+     */
     private void checkCertificate(String url, List<X509Certificate> chain) {
         X509Certificate served = CertificateChain.of(chain, caCerts).firstToExpire();
         new CertificateCheck(url, Instant.now(), findings)
@@ -133,7 +141,10 @@ final class HttpCheck {
                         served.getNotAfter().toInstant());
     }
 
-    /** A failed handshake leaves no session, but a server sends its own certificate before it checks the client's. */
+    /**
+     * Reconnects to capture and check the server's certificate after a failed handshake. The failure leaves no TLS
+     * session, but a server sends its certificate before it verifies the client's.
+     */
     private void probeCertificate(String url, Duration maxWait) throws InterruptedException {
         CertificateProbe probe = new CertificateProbe();
         try {
@@ -143,7 +154,10 @@ final class HttpCheck {
         }
     }
 
-    /** Repeats a request until the deadline, because a load balancer passes each one to another node. */
+    /**
+     * Returns the nodes of other clusters that respond to the request. Sends the request repeatedly, because a load
+     * balancer may route it to a different node each time.
+     */
     private Set<String> foreignNodes(HttpRequest.Builder request, HttpResponse<String> first, long deadlineNanos)
             throws InterruptedException {
         Set<String> foreign = new TreeSet<>();
@@ -167,7 +181,7 @@ final class HttpCheck {
                 .map(id -> "node " + node + " of cluster " + id);
     }
 
-    /** Each request has its own connection, because some balancers choose a node only once for each. */
+    /** Sends a request on a new connection, because some load balancers choose a node only once per connection. */
     private static HttpResponse<String> send(SSLContext tls, HttpRequest.Builder request, Duration maxWait)
             throws IOException, InterruptedException {
         return HttpClient.newBuilder()

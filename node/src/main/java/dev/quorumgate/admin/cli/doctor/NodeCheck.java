@@ -12,9 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks what a node reports about its own machine. */
+/**
+ * Checks one node's diagnostics: flags, connectivity, clock, disk, memory, JVM, time zone data, file limit and
+ * certificates.
+ */
 final class NodeCheck {
-    /** Each client connection needs a file descriptor, and the store needs some hundred. */
+    /**
+     * The lowest acceptable open file limit. Each client connection needs a file descriptor, and the store needs
+     * several hundred.
+     */
     private static final long FILES_MIN = 1024;
 
     private static final long FILES_ADVISED = 8192;
@@ -35,7 +41,7 @@ final class NodeCheck {
     private final Instant now;
     private final Findings findings;
 
-    /** The connections to the members that answer. */
+    /** The results of this node's connection probes to its peers, excluding unreachable members. */
     private final List<DiagnoseReply.Reach> reached = new ArrayList<>();
 
     private NodeCheck(DiagnoseReply reply, Instant now, Findings findings) {
@@ -45,7 +51,6 @@ final class NodeCheck {
         this.findings = findings;
     }
 
-    /** Checks what a node reports about itself. */
     static void run(DiagnoseReply reply, Instant now, UnreachableMemberFindings silent, Findings findings) {
         NodeCheck check = new NodeCheck(reply, now, findings);
         for (DiagnoseReply.Reach reach : reply.getReachList()) {
@@ -149,7 +154,7 @@ final class NodeCheck {
     private void memory() {
         NodeReport report = reply.getReport();
         if (reply.getHeapHolders().isEmpty()) {
-            return; // an earlier version
+            return; // older versions do not report heap usage
         }
         String found = "its heap is " + ByteCount.formatPrecisely(report.getHeapBytes()) + "; estimated usage: "
                 + reply.getHeapHolders();

@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The demands of the nodes on a scrape job: TLS, a password, and the right to scrape. The password itself is not checked, because
- * it is usually in a file that only Prometheus can read.
+ * Checks that a scrape job meets the nodes' requirements for TLS, basic auth and the scrape permission. The password
+ * itself is not checked, because it is usually in a file that only Prometheus can read.
  *
- * @param users those that have a password on a node
+ * @param users the basic auth users that are configured on any node
  */
 record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
     static final ScrapeAuthCheck OPEN = new ScrapeAuthCheck(false, Set.of(), Rules.NONE);
@@ -29,7 +29,7 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
     private static final String BASIC_AUTH =
             "basic_auth: {username: USER, password_file: FILE}, with a user from --web.config.file";
 
-    /** Takes the demands from the replies of the nodes, and asks for the rules if they have an access section. */
+    /** Creates the check from the nodes' diagnostics. Also fetches the rules if they have an access section. */
     static ScrapeAuthCheck ask(Endpoints endpoints, List<DiagnoseReply> replies, Findings findings) {
         if (replies.stream().noneMatch(DiagnoseReply::hasLogins)) {
             findings.warning(
@@ -68,7 +68,7 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
     }
 
     void check(ScrapeJob job, String where, Findings findings) {
-        // Only a job on the nodes themselves, because a load balancer may use another scheme than they do.
+        // Skip jobs that scrape pushed metrics, because they may target a load balancer with a different scheme.
         if (usesTls && !job.usesTls() && !job.takesPushed()) {
             findings.error(CHECK, where, "the nodes use TLS, and the job does not", "scheme: https");
         }

@@ -13,8 +13,9 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
- * Checks the configuration of a Prometheus for common mistakes. Pushed series must keep their labels and be scraped once and
- * often enough. The counters of each node must come from that node. The nodes must admit each job.
+ * Checks a Prometheus configuration for common errors. Pushed series must keep their labels, come from a single target,
+ * and be scraped often enough. Node metrics must be scraped from each node directly. Each scrape job must be
+ * authorized.
  */
 public final class ScrapeConfigCheck {
     static final String CHECK = "scrape config";
@@ -32,11 +33,11 @@ public final class ScrapeConfigCheck {
     private final Findings findings;
 
     /**
-     * What the jobs should scrape.
+     * The cluster that Prometheus is expected to scrape.
      *
-     * @param hosts of the members, by their own addresses
-     * @param size number of members; 1 if no node answers
-     * @param jobs names of the jobs that scrape it; empty to find them by their targets
+     * @param hosts the hosts in the members' Raft addresses
+     * @param size the number of members, or 1 if no node responds
+     * @param jobs the names of the scrape jobs to check, or an empty list to detect them
      */
     public record Cluster(Set<String> hosts, int size, List<String> jobs) {
         public Cluster {
@@ -51,11 +52,7 @@ public final class ScrapeConfigCheck {
         this.findings = findings;
     }
 
-    /**
-     * Checks a file.
-     *
-     * @param text of the file
-     */
+    /** Checks the YAML content of a Prometheus configuration file. */
     static void run(String text, Cluster cluster, ScrapeAuthCheck access, Findings findings) {
         new ScrapeConfigCheck(cluster, access, findings).check(text);
     }
@@ -89,7 +86,7 @@ public final class ScrapeConfigCheck {
                 "no common error found");
     }
 
-    /** The message without the quoted lines, which may contain passwords. */
+    /** Describes a YAML error without its source excerpt, which may contain passwords. */
     private static String describe(YAMLException failure) {
         return failure instanceof MarkedYAMLException marked && marked.getProblemMark() != null
                 ? "line " + (marked.getProblemMark().getLine() + 1) + ": " + marked.getProblem()

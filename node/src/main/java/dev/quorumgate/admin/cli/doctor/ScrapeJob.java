@@ -11,13 +11,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scrape job of a Prometheus configuration, as far as the checks need it.
+ * The settings of a Prometheus scrape job that {@code doctor} checks.
  *
- * @param targets those listed in the file
- * @param isDiscovered whether service discovery may find others
- * @param halves values of {@code collect[]}
- * @param interval empty if it is invalid
- * @param login empty without {@code basic_auth}
+ * @param targets the targets in {@code static_configs}
+ * @param isDiscovered true if service discovery may add more targets
+ * @param halves the values of the {@code collect[]} parameter
+ * @param interval the scrape interval, or empty if it is invalid
+ * @param login the {@code basic_auth} section, or empty if the job has none
  */
 record ScrapeJob(
         String name,
@@ -33,17 +33,17 @@ record ScrapeJob(
     private static final String NODE = "node";
     private static final String INTERVAL = "scrape_interval";
 
-    /** The default interval of Prometheus. */
+    /** Prometheus's default scrape interval. */
     private static final String INTERVAL_BY_DEFAULT = "1m";
 
     /**
-     * The section {@code basic_auth}.
+     * The {@code basic_auth} section of a scrape job.
      *
-     * @param user empty if Prometheus reads it from a file or a secret
+     * @param user the user name, or empty if Prometheus reads it from a file or a secret manager
      */
     record Login(Optional<String> user, boolean hasPassword) {}
 
-    /** All scrape jobs of a file. */
+    /** Returns all scrape jobs in a parsed Prometheus configuration. */
     static List<ScrapeJob> all(Map<?, ?> file) {
         String interval = INTERVAL_BY_DEFAULT;
         if (file.get("global") instanceof Map<?, ?> global && global.get(INTERVAL) != null) {
@@ -106,7 +106,10 @@ record ScrapeJob(
                 hasSecret(section, "password"));
     }
 
-    /** Prometheus takes each secret from the configuration, from a file, or from a secret manager. */
+    /**
+     * Returns true if the section sets the key in any form that Prometheus accepts: inline, as a file, or as a secret
+     * manager reference.
+     */
     private static boolean hasSecret(Map<?, ?> section, String key) {
         return Stream.of(key, key + "_file", key + "_ref")
                 .anyMatch(each -> !text(section, each).isEmpty());

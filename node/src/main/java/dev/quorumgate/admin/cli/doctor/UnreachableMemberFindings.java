@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The members that do not answer. Such a member makes several checks fail. They hand their results to this class, which reports one
- * finding for each member, so that the operator sees the cause. Used by one thread.
+ * Merges the failures that an unreachable member causes in several {@code doctor} checks into one finding per member,
+ * so that the operator sees the root cause. Not thread-safe.
  */
 final class UnreachableMemberFindings {
     private final StatusReply status;
@@ -64,21 +64,24 @@ final class UnreachableMemberFindings {
         return members.values().stream().filter(member -> member.isVoter).count();
     }
 
-    /** Whether the voters that answer are too few, even if all of them are healthy. */
+    /** Returns true if the reachable voters are too few for a quorum, even if all of them are healthy. */
     boolean costTheMajority() {
         return voters() > 0
                 && status.getQuorum().getVoters() - voters()
                         < status.getQuorum().getMajority();
     }
 
-    /** Adds a consequence to each silent voter. */
+    /** Adds a consequence to the finding of each unreachable voter. */
     void addToVoters(String consequence) {
         members.values().stream()
                 .filter(member -> member.isVoter)
                 .forEach(member -> member.consequences.add(consequence));
     }
 
-    /** Takes the result of a connection between members if it went to a silent one, and returns whether it did. */
+    /**
+     * Records a connection probe between members if its target is an unreachable member. Returns true if so, in which
+     * case the caller must not report the probe.
+     */
     boolean takeReach(String from, DiagnoseReply.Reach reach) {
         Silent member = members.get(reach.getMember());
         if (member == null) {
@@ -89,14 +92,16 @@ final class UnreachableMemberFindings {
                     .computeIfAbsent(from, any -> new ArrayList<>())
                     .add(reach.getAddress());
         } else if (reach.getAddress().equals(member.address().getAdminAddress())) {
-            member.answered.add(
-                    from); // an open Raft port proves nothing, because the system opens connections for a process that
-            // hangs
+            // An open Raft port proves nothing, because the OS accepts connections even for a hung process.
+                member.answered.add(from);
         }
         return true;
     }
 
-    /** Takes the failure of an endpoint if that is the admin address of a silent member, and returns whether it is. */
+    /**
+     * Attributes a failed endpoint to the unreachable member with that admin address. Returns false if no unreachable
+     * member matches.
+     */
     boolean takeEndpoint(String endpoint) {
         Optional<Silent> owner = members.values().stream()
                 .filter(member ->
@@ -108,8 +113,8 @@ final class UnreachableMemberFindings {
     }
 
     /**
-     * Takes the failure of a URL if a silent member is the only one on its host, and returns whether it is. The HTTP port of a silent
-     * member is unknown.
+     * Attributes a failed URL to an unreachable member that is the only member on the URL's host. Returns false if no
+     * unreachable member matches. Ports are not compared, because an unreachable member's HTTP port is unknown.
      */
     boolean takeUrl(String url, String host) {
         List<Optional<Silent>> there = members.isEmpty()
@@ -128,7 +133,7 @@ final class UnreachableMemberFindings {
         return Host.isSame(Host.of(member.getAdminAddress()), host);
     }
 
-    /** Adds one error for each member. */
+    /** Adds one error for each unreachable member. */
     void report(Findings findings) {
         members.forEach((name, member) -> {
             List<String> consequences = new ArrayList<>(member.consequences);
@@ -166,7 +171,10 @@ final class UnreachableMemberFindings {
                         : "if its data is lost: member replace " + name);
     }
 
-    /** One sentence for all members that miss the same ports. */
+    /**
+     * Describes the member's ports that its peers cannot reach. Peers that fail to reach the same ports share one
+     * message.
+     */
     private static List<String> closedPorts(Silent member) {
         Map<List<String>, List<String>> membersByPorts = new LinkedHashMap<>();
         member.closedPortsByMember.forEach((from, ports) ->

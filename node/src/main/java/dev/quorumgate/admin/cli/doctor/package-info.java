@@ -1,5 +1,5 @@
 /**
- * The command {@code doctor} and its checks. Each check examines one kind of thing. Start at
+ * The {@code doctor} command and its diagnostic checks, with one class per topic. Start at
  * {@link dev.quorumgate.admin.cli.doctor.DoctorCommand}.
  */
 @NullMarked

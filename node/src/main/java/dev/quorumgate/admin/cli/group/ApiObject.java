@@ -11,11 +11,11 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** An object of the JSON API, as a tree of maps, lists and values. */
+/** An untyped object from the JSON API, as a tree of maps, lists and scalars. */
 record ApiObject(Map<String, @Nullable Object> fields) {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** An empty text has no fields. */
+    /** Parses a JSON object. Empty input yields an object without fields. */
     static ApiObject parse(ByteString text) {
         try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text.newInput())) {
             JsonTreeReader reader = ApiObject::readScalar;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code group delete}. */
+/** {@code group delete}: deletes the groups that match a selector. */
 @Command(
         name = "delete",
         description = {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code group delete-series}. */
+/** {@code group delete-series}: deletes the series that match a selector from one group. */
 @Command(
         name = "delete-series",
         description = "Delete a metric, or the matching series, from one group. If more than one series matches,"
@@ -93,8 +93,8 @@ public final class GroupDeleteSeriesCommand extends OnlineCommand {
                 .column("name", "METRIC")
                 .number("matching")
                 .number("series");
-        for (DeleteSeriesReply.Metric each : reply.getMetricsList()) {
-            metrics.row(Cell.of(each.getName()), Cell.of(each.getMatching()), Cell.of(each.getSeries()));
+        for (DeleteSeriesReply.Metric metric : reply.getMetricsList()) {
+            metrics.row(Cell.of(metric.getName()), Cell.of(metric.getMatching()), Cell.of(metric.getSeries()));
         }
         Report.Section series =
                 report.section("series").column("name", "METRIC").column("labels");

@@ -20,7 +20,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code group get}. */
+/** {@code group get}: shows the metrics of one group, and the rules that apply to it. */
 @Command(
         name = "get",
         description =
@@ -61,7 +61,7 @@ public final class GroupGetCommand extends OnlineCommand {
         return ExitCode.DONE;
     }
 
-    /** These are messages, so that the output stays a text that can be pushed. */
+    /** Prints the group's status and rules to stderr, so that stdout remains a valid push body. */
     private void describeRules(GroupSummary summary) {
         summary.getFailing().lines().findFirst().ifPresent(reason -> say("this group is failing: " + reason));
         summary.getRulesList().forEach(this::say);
@@ -90,7 +90,7 @@ public final class GroupGetCommand extends OnlineCommand {
             if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
                 throw e;
             }
-            return endpoints.stub().getGroup(request); // a node of an earlier version
+            return endpoints.stub().getGroup(request); // older nodes lack the streaming RPC
         }
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code group list}. */
+/** {@code group list}: lists groups with their push times and sizes. */
 @Command(name = "list", description = "List groups.")
 public final class GroupListCommand extends OnlineCommand {
     @Option(
@@ -44,8 +44,8 @@ public final class GroupListCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         int rows = limit.rows(format());
-        // Only a list that turns out to be long gets more time, so that a cluster that does not answer is reported as
-        // soon as usual.
+        // Extend the timeout only once the list proves long, so that an unresponsive cluster is still reported
+        // promptly.
         int first = Math.min(rows, LimitOption.OF_TABLES);
         List<GroupSummary> groups = oneMoreThan(first, endpoints.stub(timeout()));
         if (groups.size() > first && rows > first) {
@@ -61,7 +61,7 @@ public final class GroupListCommand extends OnlineCommand {
         return ExitCode.DONE;
     }
 
-    /** The additional group shows that the list is incomplete. */
+    /** Fetches up to {@code rows + 1} groups. The extra group reveals that the list is truncated. */
     private List<GroupSummary> oneMoreThan(int rows, AdminServiceBlockingStub stub) {
         List<GroupSummary> groups = new ArrayList<>();
         stub.listGroups(ListGroupsRequest.newBuilder()

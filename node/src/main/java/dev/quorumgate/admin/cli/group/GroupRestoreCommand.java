@@ -18,7 +18,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code group restore}. */
+/** {@code group restore}: restores deleted groups and series from the trash. */
 @Command(
         name = "restore",
         description = "Restore groups that were deleted or wiped in the last 24 hours, with their original push times."

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
-/** The flags that name a group. */
+/** The {@code --job} and {@code -g} flags, which specify a grouping key. */
 final class GroupingKeyOptions {
     @Option(names = "--job", paramLabel = "JOB", description = "The job.")
     private Optional<String> job = Optional.empty();

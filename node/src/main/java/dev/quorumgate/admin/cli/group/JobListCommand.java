@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code job list}. */
+/** {@code job list}: lists jobs with their state, schedule and recent runs. */
 @Command(
         name = "list",
         description = "List jobs with their state, schedule and recent runs ('.' succeeded, 'X' failed, '_' missed)."
@@ -41,13 +41,18 @@ public final class JobListCommand extends OnlineCommand {
     private static final int REASON_LENGTH_MAX = 80;
     private static final int GROUPS_NAMED_MAX = 3;
 
-    /** The jobs of one call. With their runs and outputs, more could exceed the size of a message. */
+    /**
+     * The maximum number of jobs per RPC. With their runs and outputs, more jobs could exceed the message size limit.
+     */
     private static final int PAGE_MAX = 200;
 
-    /** These fields of the API have a shorter form here, on which scripts rely. */
+    /**
+     * JSON API fields that get the suffix {@code _details} in the CLI output, because scripts rely on a shorter value
+     * under the same name.
+     */
     private static final Set<String> TAKEN_NAMES = Set.of("last_output", "overdue_groups");
 
-    /** A narrow terminal loses these columns, in this order. */
+    /** The columns to hide in a narrow terminal, in this order. */
     private static final List<String> OPTIONAL_COLUMNS =
             List.of("groups", "due_time", "interval_seconds", "overdue_groups", "runs", "push_time", "last_run");
 
@@ -78,7 +83,7 @@ public final class JobListCommand extends OnlineCommand {
     protected ExitCode run(Endpoints endpoints) {
         ListJobsReply reply = allPages(endpoints);
         OptionalInt width = format() == OutputFormat.TABLE ? Terminal.width() : OptionalInt.empty();
-        // In a terminal, the labels of groups would take several lines for each job.
+        // In a terminal, grouping labels would take several lines for each job.
         boolean namesGroups = width.isEmpty() || reply.getJobsCount() == 1;
         Report report = new Report();
         if (format() != OutputFormat.TABLE) {
@@ -158,7 +163,10 @@ public final class JobListCommand extends OnlineCommand {
         }
     }
 
-    /** A job whose state changes between two pages moves in the list, so it may occur twice. Its latest row counts. */
+    /**
+     * Fetches the requested jobs page by page. A job whose state changes between pages moves in the list, and may be
+     * returned twice; its latest row is kept.
+     */
     private ListJobsReply allPages(Endpoints endpoints) {
         int rows = limit.rows(format());
         Map<String, JobSummary> jobs = new LinkedHashMap<>();
@@ -271,14 +279,16 @@ public final class JobListCommand extends OnlineCommand {
                     job.getSuggestedRule().isEmpty() && !job.getState().equals("new") ? "-" : "too few runs",
                     CellStyle.PLAIN);
         }
-        return Cell.of(
-                seconds,
-                !job.getCron().isEmpty()
-                        ? job.getCron() + " " + job.getTimezone()
-                        : job.getRegular() ? Cell.describe(Duration.ofSeconds(seconds)) : "irregular");
+        if (!job.getCron().isEmpty()) {
+return Cell.of(seconds, job.getCron() + " " + job.getTimezone());
+}
+return Cell.of(seconds, job.getRegular() ? Cell.describe(Duration.ofSeconds(seconds)) : "irregular");
     }
 
-    /** The runs of the API have the same fields, and more. An earlier version does not send them. */
+    /**
+     * Returns the cell for a job's recent runs. Structured output prefers the runs in the JSON API object, which have
+     * more fields, but which older nodes do not send.
+     */
     private static Cell runs(JobSummary job, ApiObject api) {
         List<Map<String, Object>> data = new ArrayList<>();
         StringBuilder marks = new StringBuilder();
@@ -298,7 +308,10 @@ public final class JobListCommand extends OnlineCommand {
                 Objects.requireNonNullElse(api.fields().get("runs"), data), marks.isEmpty() ? "-" : marks.toString());
     }
 
-    /** People get the beginning, and the group if the job has several. */
+    /**
+     * Returns the cell for a job's failure reason. A table shows only the truncated first line, optionally preceded by
+     * the failing group's labels other than {@code job}.
+     */
     private static Cell failure(JobSummary job, boolean namesGroups) {
         String line = job.getFailureReason().lines().findFirst().orElse("");
         String where =

@@ -12,7 +12,7 @@ import dev.quorumgate.proto.admin.RefusedPush;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code job refused}. */
+/** {@code job refused}: lists recently rejected pushes, with the reasons. */
 @Command(name = "refused", description = "List the pushes that the members have rejected recently, with the reasons.")
 public final class JobRefusedCommand extends OnlineCommand {
     @Option(names = "--job", paramLabel = "NAME", description = "Only the pushes of this job.")

@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code job retire}. */
+/**
+ * {@code job retire}: deletes the groups, runs and ping settings of a job or check, so that it is no longer expected to
+ * run.
+ */
 @Command(
         name = "retire",
         description =

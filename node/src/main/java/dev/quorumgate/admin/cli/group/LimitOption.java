@@ -6,7 +6,10 @@ import dev.quorumgate.admin.cli.output.OutputFormat;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The length of a list. A program does not read the message that a list is incomplete, so it gets all rows by default. */
+/**
+ * The {@code --limit} flag of list commands. JSON and YAML output is unlimited by default, because a script would not
+ * notice the message that a list is truncated.
+ */
 final class LimitOption {
     static final int OF_TABLES = 100;
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code push}. */
+/** {@code push}: pushes metrics from a file or stdin through the admin service. */
 @Command(name = "push", description = "Push metrics from a file.")
 public final class PushCliCommand extends OnlineCommand {
     private static final String STANDARD_INPUT = "-";

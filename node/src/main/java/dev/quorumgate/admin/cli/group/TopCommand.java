@@ -10,7 +10,7 @@ import dev.quorumgate.proto.admin.TopRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code top}. */
+/** {@code top}: shows the largest groups and jobs, and the jobs with the most rejected pushes. */
 @Command(
         name = "top",
         description = {
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
             "Each node counts rejected pushes since its last start."
         })
 public final class TopCommand extends OnlineCommand {
-    /** The most rows that a node returns. */
+    /** The maximum number of rows that a node returns for each list. */
     private static final int ROWS_MAX = 1000;
 
     @Option(

@@ -12,7 +12,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code wipe}. */
+/** {@code wipe}: deletes all groups. */
 @Command(name = "wipe", description = "Delete all groups. Requires the cluster id, which 'status' shows.")
 public final class WipeCommand extends OnlineCommand {
     @Option(names = "--cluster-id", paramLabel = "ID", defaultValue = "", description = "The cluster id.")

@@ -1,4 +1,4 @@
-/** The commands that push, list, delete and restore groups, and that list jobs. */
+/** The commands that push, list, delete and restore groups, and that list and retire jobs. */
 @NullMarked
 package dev.quorumgate.admin.cli.group;
 
