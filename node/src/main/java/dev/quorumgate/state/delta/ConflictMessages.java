@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Explains why a checked push that was applied to a {@link GroupsDelta} is refused: either some of it would not be exposed, or it would hide
- * data of another group. The Pushgateway refuses the same pushes. A message begins with its text, and then has the types and the
- * other group.
+ * Builds the error message for a push that failed the consistency check: either part of the push would not be exposed,
+ * or it would hide another group's data. The Pushgateway rejects the same pushes, so each message starts with the
+ * Pushgateway's wording, followed by the types and the other group.
  *
- * <p>The refusal is decided already. If its cause is no longer found, the message says less; it never fails, because that would stop every node.
+ * <p>The push has already been applied to the {@link GroupsDelta}, and its rejection is decided. If the cause cannot be
+ * found, the message is less specific. This class never throws, because that would stop every node.
  */
 final class ConflictMessages {
     private final GroupsDelta groups;
@@ -35,7 +36,7 @@ final class ConflictMessages {
         this.duplicates = new DuplicateSeries(groups, groups.work());
     }
 
-    /** Returns the conflict of a family that a group has and that is not exposed. */
+    /** Returns a message that explains why the group's family is not exposed. */
     String of(GroupingKey key, MetricFamily family) {
         return Optional.ofNullable(byName.get(family.name()))
                 .flatMap(named -> cause(named, key, family))
@@ -58,14 +59,14 @@ final class ConflictMessages {
                 : Optional.of(collectedBefore(held, twins.get(0)));
     }
 
-    /** Returns the groups that have the name with another type, preferably with one that contradicts. */
+    /** Returns the groups that use the metric name with a different type, preferring an incompatible type. */
     private Optional<FamilyIndexEntry.Holders> contradicting(FamilyIndexEntry named, MetricType type) {
         return named.holders().stream()
                 .filter(each -> each.type() != type)
                 .min(Comparator.comparing(each -> untypedFits && each.type().fits(type)));
     }
 
-    /** Returns the conflict of a group with a series that {@code other} exposed before. */
+    /** Returns the message for a push that would hide a series that the group {@code other} already exposed. */
     String takenFrom(GroupingKey key, GroupingKey other, String name) {
         return collectedBefore(groups.held(key, name), other);
     }

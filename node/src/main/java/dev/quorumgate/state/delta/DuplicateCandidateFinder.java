@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the groups that can have the series of one family, one series after the other.
+ * Finds duplicates of one family's series by looking up, series by series, the groups that could contain them.
  *
- * <p>A series has the grouping labels of its group. So a series with the labels L can be only in groups whose grouping labels are all contained in L.
- * For each set of label names that grouping keys use, exactly one such key is possible. Neighbouring series mostly give the same keys, so labels are
- * decoded only where they differ. For one use.
+ * <p>Every series carries its group's grouping labels, so it can only be in a group whose grouping labels are a subset
+ * of the series' labels. Each set of grouping label names in use therefore yields exactly one candidate key. Adjacent
+ * series usually yield the same keys, so labels are decoded only where they differ. Single-use.
  */
 final class DuplicateCandidateFinder {
     private static final long LOOK_UP_STEPS = 6;
@@ -37,18 +37,21 @@ final class DuplicateCandidateFinder {
     private boolean hasSeries;
     private boolean hasPrevious;
 
-    /** The sets that the label names of the previous series contain. */
+    /** The sets of grouping label names that are subsets of the previous series' label names. */
     private List<LabelNameSets.Contained> sets = List.of();
 
-    /** For each of these sets, the group that can have the previous series; null if it does not have the family. */
+    /**
+     * For each element of {@link #sets}, the group that could contain the previous series, or null if that group lacks
+     * the family.
+     */
     private @Nullable Candidate[] candidateOfSet = {};
 
-    /** For each label, whether its value differs from that in the previous series. */
+    /** For each label of the current series, whether its value differs from the previous series. */
     private boolean[] isChanged = {};
 
     private long work;
 
-    /** A group that has the family, and may have one of the series. */
+    /** A group that has a family of the same name, and may therefore contain a duplicate series. */
     private static final class Candidate {
         final SeriesFinder finder;
         boolean isDuplicate;
@@ -73,12 +76,12 @@ final class DuplicateCandidateFinder {
         return !hasSeries;
     }
 
-    /** Returns the work so far, in the bytes of {@link EntryWorkMeter}. */
+    /** Returns the work done so far, in bytes as counted by {@link EntryWorkMeter}. */
     long work() {
         return work;
     }
 
-    /** Returns the sorted keys of the groups that have one of the series so far. */
+    /** Returns the sorted keys of the groups in which a duplicate series has been found so far. */
     List<GroupingKey> duplicates() {
         return candidates.entrySet().stream()
                 .filter(each -> each.getValue().isDuplicate)
@@ -86,7 +89,7 @@ final class DuplicateCandidateFinder {
                 .toList();
     }
 
-    /** Does some more work, usually that of one series. */
+    /** Advances the search, usually by one series. */
     void advance() {
         work += EntryWorkMeter.STEP_BYTES / 2 + series.valueStart() - series.labelsStart();
         if (!compareWithPrevious() && !findSets()) {
@@ -110,7 +113,9 @@ final class DuplicateCandidateFinder {
         hasSeries = series.nextMetric();
     }
 
-    /** Returns whether the series has the label names of the previous one. If so, it sets {@link #isChanged}. */
+    /**
+     * Returns whether the current and previous series have the same label names, and if so, updates {@link #isChanged}.
+     */
     private boolean compareWithPrevious() {
         if (!hasPrevious) {
             return false;
@@ -138,7 +143,10 @@ final class DuplicateCandidateFinder {
         return !series.nextLabel();
     }
 
-    /** Finds the sets for new label names. Returns false if that is too much work for one attempt; the next one may then do more. */
+    /**
+     * Computes {@link #sets} for the current series' label names. Returns false if the attempt exceeds its work budget;
+     * the next attempt then gets a larger budget.
+     */
     private boolean findSets() {
         hasPrevious = false;
         List<String> names = decodedLabels().stream().map(Label::name).toList();

@@ -8,28 +8,41 @@ import dev.quorumgate.state.view.GroupFamily;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the other groups that have a series of a given family. */
+/**
+ * Finds duplicate series: given one group's family, finds the other groups that contain a series with the same name and
+ * labels.
+ */
 abstract sealed class DuplicateSearch permits DuplicateSeries, LegacyDuplicateSearch {
     /**
-     * Returns the sorted keys of the {@code holders} other than {@code key} that have a series of {@code held}.
+     * Returns the sorted keys of the groups in {@code holders}, other than {@code key}, that share a series with the
+     * given family.
      *
-     * @param isLimited whether the work of this search can make the command fail
+     * @param isLimited true if the search counts toward the command's work limit, and can therefore fail the command
      */
     abstract List<GroupingKey> among(
             SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, boolean isLimited);
 
-    /** Returns whether the removal of a family needs a search, because it may concern other groups with that name. */
+    /**
+     * Returns whether removing a family requires a duplicate search, because the removal may affect other groups that
+     * use the metric name.
+     */
     abstract boolean isNeededToRemoveFrom(FamilyIndexEntry named);
 
-    /** Returns whether a search has stopped at its limit without an exception. The effects of its result must then be taken back. */
+    /**
+     * Returns whether a search stopped at its work limit without throwing. The caller must then roll back all changes
+     * based on the result.
+     */
     abstract boolean isExceeded();
 
-    /** Searches the groups that have the name with the type of {@code held}. */
+    /** Finds duplicate series in the groups that use the metric name with the same type as the given family. */
     final List<GroupingKey> ofSameType(FamilyIndexEntry named, GroupingKey key, GroupFamily held, boolean isLimited) {
         return among(named.holdersOf(held.metadata().type()), key, held, isLimited);
     }
 
-    /** Searches the groups that have the name with another type that fits. The result is sorted within each type. */
+    /**
+     * Finds duplicate series in the groups that use the metric name with a different but compatible type. The keys are
+     * sorted within each type.
+     */
     final List<GroupingKey> ofOtherTypes(FamilyIndexEntry named, GroupingKey key, GroupFamily held, boolean isLimited) {
         MetricType type = held.metadata().type();
         List<GroupingKey> twins = new ArrayList<>();

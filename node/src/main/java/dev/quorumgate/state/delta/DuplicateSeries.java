@@ -12,18 +12,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the other groups that have a series of a given family. The cost depends on that family, not on the size of the store.
+ * Finds the other groups that share a series with a given family. The cost depends on that family, not on the size of
+ * the store.
  *
- * <p>There are two exact ways, and neither needs an index of series. {@link DuplicateCandidateFinder} is expensive if the series contain many kinds of
- * grouping keys. A scan of the groups of the job is expensive if there are many. Both run in turn until one is complete.
+ * <p>There are two exact strategies, and neither needs a series index. A candidate lookup
+ * ({@link DuplicateCandidateFinder}) is expensive if the series' labels contain many sets of grouping label names. A
+ * scan of the job's groups is expensive if the job has many groups. The two are interleaved until either completes.
  */
 final class DuplicateSeries extends DuplicateSearch {
     private static final long READ_STEPS = 8;
 
-    /** The look-up begins with this much work for each byte of the family. That is enough for usual labels, which thus need no scan. */
+    /**
+     * The work that the candidate lookup may do before the scan starts, per byte of the family. This suffices for
+     * typical labels, which therefore need no scan.
+     */
     private static final long HEAD_START_PER_BYTE = 3;
 
-    /** Up to this number of comparisons, the scan costs less than a single look-up. */
+    /** The maximum number of comparisons for which a scan is cheaper than a single lookup. */
     private static final long ONLY_SCANNED_MAX = 4;
 
     private final GroupsDelta groups;
@@ -34,7 +39,7 @@ final class DuplicateSeries extends DuplicateSearch {
         this.work = work;
     }
 
-    /** Only unchecked pushes store a series twice. */
+    /** Returns true only if duplicate series are stored, which requires a push without the consistency check. */
     @Override
     boolean isNeededToRemoveFrom(FamilyIndexEntry named) {
         return named.hasDuplicateSeries();
@@ -55,13 +60,16 @@ final class DuplicateSeries extends DuplicateSearch {
         return new Search(holders, key, held, isLimited).run();
     }
 
-    /** Returns the work to get a family from its group, in the bytes of {@link EntryWorkMeter}. Only a small one has to be unpacked. */
+    /**
+     * Returns the cost of reading a family from its group, in bytes as counted by {@link EntryWorkMeter}. Only small
+     * families must be unpacked.
+     */
     static long workToRead(GroupFamily family) {
         long bytes = family.byteCount();
         return READ_STEPS * EntryWorkMeter.STEP_BYTES + (bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes);
     }
 
-    /** One search. Its work is in the bytes of {@link EntryWorkMeter}. */
+    /** The state of one interleaved lookup and scan. Work is measured in bytes, as in {@link EntryWorkMeter}. */
     private final class Search {
         private final SortedTree<GroupingKey, Integer> holders;
         private final GroupingKey key;
@@ -78,7 +86,7 @@ final class DuplicateSeries extends DuplicateSearch {
             this.key = key;
             this.held = held;
             this.isLimited = isLimited;
-            // A removal has no limit to be excused from, and its group may be far larger than one push.
+            // A removal has no work limit to be exempt from, and its group may be far larger than one push.
             this.headStart = isLimited ? HEAD_START_PER_BYTE * held.byteCount() : 0;
             this.isOnlyScanned = (long) holders.size() * held.metricCount() <= ONLY_SCANNED_MAX;
             this.lookUp = new DuplicateCandidateFinder(groups, holders, key, held);
@@ -92,7 +100,7 @@ final class DuplicateSeries extends DuplicateSearch {
             return lookUp.isComplete() ? lookUp.duplicates() : scannedDuplicates;
         }
 
-        /** Returns whether the scan has to continue. */
+        /** Lets the lookup catch up with the scan, and then scans one group. Returns whether the scan must continue. */
         private boolean visit(GroupingKey other) {
             if (other.equals(key)) {
                 return true;

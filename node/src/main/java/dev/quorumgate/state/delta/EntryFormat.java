@@ -8,11 +8,15 @@ import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.StateView;
 
 /**
- * The rules by which one log entry is applied. Each method names one thing that a {@link LogFormat} has changed, and says what older entries do.
- * Other code of the state machine asks these methods, and compares no format numbers.
+ * The version gates for applying one log entry. Each method names one behavior that a {@link LogFormat} changed, and
+ * documents how older entries behave. The rest of the state machine calls these methods instead of comparing format
+ * numbers.
  */
 public final class EntryFormat {
-    /** For building a view from stored records, which nothing may refuse or pause. */
+    /**
+     * The format for building a view from stored records. It has no work limits, because loading must never be rejected
+     * or paused.
+     */
     public static final EntryFormat UNBOUNDED = new EntryFormat(LogFormat.IMPORTS, true, false);
 
     private static final int METRIC_NAMES_MAX = 500_000;
@@ -28,7 +32,10 @@ public final class EntryFormat {
         this.keepsHistory = keepsHistory;
     }
 
-    /** A new leader may give an entry a lower format than the view has. The three conditions differ in whether that turns a rule off again. */
+    /**
+     * Returns the format for applying a batch to a view. A new leader may write an entry in a lower format than the
+     * view's; the three arguments below differ in whether that disables a feature again.
+     */
     public static EntryFormat of(StateView view, Batch batch) {
         return new EntryFormat(
                 Math.max(batch.format(), view.format()),
@@ -36,62 +43,83 @@ public final class EntryFormat {
                 batch.format() >= LogFormat.HISTORY || !view.history().isEmpty());
     }
 
-    /** Whether untyped families fit counters and gauges of the same name. In older entries they contradict every other type. */
+    /**
+     * Returns whether untyped families are compatible with counters and gauges of the same name. In older entries, they
+     * conflict with every other type.
+     */
     public boolean untypedFits() {
         return untypedFits;
     }
 
-    /** Whether the pushes of jobs are recorded, and deleted groups go to the trash. Older entries keep neither. */
+    /**
+     * Returns whether each job's push history is recorded, and deleted groups go to the trash. Older entries do
+     * neither.
+     */
     public boolean keepsHistory() {
         return keepsHistory;
     }
 
-    /** Whether {@link EntryWorkMeter} has limits. Older entries only count their work, and keep no backlog. */
+    /**
+     * Returns whether {@link EntryWorkMeter} enforces limits. Older entries only count their work, and keep no backlog.
+     */
     public boolean boundsWork() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Returns the work that the size of a command permits. Format 7 refuses large requests whose work is in proportion to their size. */
+    /**
+     * Returns the extra work that a command is allowed for its size. Format 7 rejects large requests even if their work
+     * is proportional to their size.
+     */
     WorkAllowance workAllowance() {
         return number >= LogFormat.FITTING_KEYS ? WorkAllowance.PROPORTIONAL : WorkAllowance.OF_FORMAT_7;
     }
 
-    /** Whether a large deletion pauses, and spares the groups that are pushed meanwhile. Older entries delete at once. */
+    /**
+     * Returns whether a large deletion spans several entries, and skips the groups that are pushed in the meantime.
+     * Older entries delete everything at once.
+     */
     public boolean deletesInSteps() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /**
-     * Whether an import respects deletions and totals, and keeps the later failure. In older entries, only a later push prevents it, and its
-     * refusal counts as a failure of the job.
+     * Returns whether an import respects deletions and totals, and keeps the more recent failure. In older entries,
+     * only a later push prevents an import, and a rejected import counts as a job failure.
      */
     public boolean tracksImports() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Whether a sum changes single series, and drops labels. Older entries copy the family, in {@code LegacySums}. */
+    /**
+     * Returns whether aggregation updates individual series and can drop labels. Older entries copy the whole family,
+     * in {@code LegacySums}.
+     */
     public boolean addsBySeries() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Whether a family has its own reading of the expiry clock. Older entries store none. */
+    /** Returns whether each family stores its own expiry clock reading. Older entries store none. */
     public boolean expiresSeries() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Whether an idempotency key counts only while a rule adds the push up. Older entries also skip a push that would replace its group. */
+    /**
+     * Returns whether an idempotency key applies only while a rule aggregates the push. Older entries also deduplicate
+     * a push that would replace its group.
+     */
     public boolean keysNeedASum() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Whether the idempotency key of a push to the admin port counts. Older entries ignore it. */
+    /** Returns whether the idempotency key of a push to the admin port is honored. Older entries ignore it. */
     public boolean takesOperatorKeys() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /**
-     * Returns how many metric names a group may have after a push with this number. Each name takes work when its group is replaced or deleted,
-     * and a deletion cannot be refused. Format 7 has a lower limit, also for a single push, and older entries have none.
+     * Returns how many metric names a group may have after a push with the given number of names. Each name costs work
+     * when its group is replaced or deleted, and a deletion cannot be rejected. Format 7 has a lower limit, which also
+     * applies to a single push. Older entries have no limit.
      */
     public int metricNamesMax(int pushed) {
         if (number >= LogFormat.FITTING_KEYS) {
@@ -100,147 +128,219 @@ public final class EntryFormat {
         return number >= LogFormat.BOUNDED_WORK ? METRIC_NAMES_MAX_OF_FORMAT_7 : Integer.MAX_VALUE;
     }
 
-    /** Whether the search for duplicate series counts as work. Older entries have their own limit, in {@link LegacyDuplicateSearch}. */
+    /**
+     * Returns whether the search for duplicate series counts toward the entry's work limit. Older entries have a
+     * separate limit, in {@link LegacyDuplicateSearch}.
+     */
     public boolean countsComparisons() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Whether the deletion of an expired group takes over its metrics in the trash. Older entries leave them with the expiry. */
+    /**
+     * Returns whether deleting an expired group moves its metrics in the trash to the new deletion, so that an undo
+     * restores them. In older entries, the metrics stay with the expiry.
+     */
     public boolean restoresExpiredGroups() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Returns how many pauses of a job are kept. Older entries keep fewer. */
+    /** Returns how many push intervals are kept per job. Older entries keep fewer. */
     public PushHistory.Depth historyDepth() {
         return number >= LogFormat.BOUNDED_WORK ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
     }
 
-    /** Whether each series has all labels of its grouping key. Older entries add series of any instance to a group with {@code instance=""}. */
+    /**
+     * Returns whether every series must carry all labels of its grouping key. Older entries add series of any instance
+     * to a group with {@code instance=""}.
+     */
     public boolean fitsKeysToSeries() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether this is the first entry that {@linkplain #fitsKeysToSeries fits keys to series}, and has to repair this view. */
+    /**
+     * Returns whether the view's grouping keys must be repaired, because this is the first entry that requires every
+     * series to carry its grouping labels.
+     */
     public boolean repairs(StateView view) {
         return fitsKeysToSeries() && view.format() < LogFormat.FITTING_KEYS;
     }
 
-    /** Whether an export stores its metrics in the order of their names. In older entries, a later metric can hide one that was just stored. */
+    /**
+     * Returns whether an export's metrics are stored in name order. In older entries, a metric can hide another that
+     * the same export has just stored.
+     */
     public boolean sortsExports() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether a total takes histograms with other buckets. Older entries refuse them. */
+    /** Returns whether a total accepts histograms with different bucket bounds. Older entries reject them. */
     public boolean mixesBuckets() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether exports belong to processes, and a forgotten sender leaves a mark. In older entries, each export is a run. */
+    /**
+     * Returns whether exports are attributed to processes, and an evicted sender leaves a tombstone. In older entries,
+     * each export is a run.
+     */
     public boolean knowsProcesses() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether jobs have ledgers that count their runs and judged pushes, and runs outlast their groups. Older entries keep neither. */
+    /**
+     * Returns whether jobs have counters for their runs and evaluated pushes, and runs outlive their groups. Older
+     * entries support neither.
+     */
     public boolean keepsLedgers() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether a ping with the id of an earlier run can belong to a new one. Older entries take it for a retry for longer. */
+    /**
+     * Returns whether a ping that reuses an earlier run's ID can belong to a new run. Older entries treat it as a retry
+     * for longer.
+     */
     public boolean noticesReusedRunIds() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether a failed ping leaves the push time of its group as it is. In older entries, each end renews it. */
+    /**
+     * Returns whether a failure ping leaves its group's push time unchanged. In older entries, every ping that ends a
+     * run updates the push time.
+     */
     public boolean failedPingsKeepPushTime() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether a condition can name the sum or the count of a pushed histogram or summary. Older entries compare only the names of families. */
+    /**
+     * Returns whether a failure condition can refer to the sum or count of a pushed histogram or summary. Older entries
+     * compare only family names.
+     */
     public boolean judgesSumsAndCounts() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether a rule with an interval expects its job even without groups. In older entries, only a cron schedule does. */
+    /**
+     * Returns whether a rule with an interval expects its job to run even if the job has no groups. In older entries,
+     * only a cron schedule does.
+     */
     public boolean expectsJobsByInterval() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /** Whether a group has a pace, in which an empty POST is no run. In older entries, each push is a run. */
+    /**
+     * Returns whether each group tracks its run intervals, for which an empty POST is not a run. In older entries,
+     * every push is a run.
+     */
     public boolean keepsPace() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether the settings of a ping are stored in its group. Format 8 stores them for the whole job. */
+    /** Returns whether ping settings are stored per group. Format 8 stores them per job. */
     public boolean keepsSettingsInGroups() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether runs have the names of their hosts, and a failed process stays until its host has run again. Older entries ignore hosts. */
+    /**
+     * Returns whether runs record their host names, and a failed process is kept until its host runs again. Older
+     * entries ignore hosts.
+     */
     public boolean keepsHosts() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether a run counts once. Format 8 counts its ping, its process and its failed pushes separately. */
+    /**
+     * Returns whether each run is counted only once. Format 8 counts a run's ping, process and failed pushes
+     * separately.
+     */
     public boolean countsRunsOnce() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether a condition takes a counter for 0 if a process has not sent it. In older entries, it is then not met. */
+    /**
+     * Returns whether a failure condition treats a counter that a process has not sent as 0. In older entries, the
+     * condition is then not met.
+     */
     public boolean judgesUnsentCounters() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether the runs of each gone group stay until the leader drops them. Format 8 keeps a few for each job. */
+    /** Returns whether every group tombstone is kept until the leader prunes it. Format 8 keeps only a few per job. */
     public boolean keepsAllGoneGroups() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether a level can have any type and temporality. In older entries, only a gauge or a cumulative counter is one. */
+    /**
+     * Returns whether a last-value metric can have any type and temporality. Older entries allow only gauges and
+     * cumulative counters.
+     */
     public boolean hasLevelsOfAnyType() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether a process inherits values only from the one that it names as its parent. Format 8 takes the first one with its start. */
+    /**
+     * Returns whether a process inherits values only from the process that it names as its parent. Format 8 uses the
+     * first process with the same start time.
+     */
     public boolean needsProofOfAFork() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether a moving start, and two processes that look alike, get a warning. Older entries have only the warnings of the proposer for these. */
+    /**
+     * Returns whether exports are compared with earlier exports, to warn about shifting start times and
+     * indistinguishable processes. For these cases, older entries have only the receiving node's warnings.
+     */
     public boolean comparesExports() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether a pushed summary or histogram can share its name with exports of the other type. Older entries refuse it. */
+    /**
+     * Returns whether a pushed summary can share its name with an exported histogram, and vice versa. Older entries
+     * reject the push.
+     */
     public boolean sharesNamesWithExports() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether an undo merges like the import of a backup, and both bring back settings. Older entries skip a group that was pushed again. */
+    /**
+     * Returns whether undoing a deletion merges groups as a backup import does, and both restore ping settings. Older
+     * entries skip a group that was pushed again.
+     */
     public boolean mergesOnUndo() {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether any export keeps a process in its sums of gauges. In older entries, each series has to be sent again. */
+    /**
+     * Returns whether any export renews all of a process's contributions to gauge sums. In older entries, each series
+     * must be resent.
+     */
     public boolean gaugesFollowProcesses() {
         return number >= LogFormat.PROCESS_GAUGES;
     }
 
-    /** Whether summaries that were stored as histograms outlast the exports that caused it. In older entries, they block each other. */
+    /**
+     * Returns whether summaries stored as histograms are still recognized once the exports that caused the conversion
+     * are gone. In older entries, the converted groups block each other's pushes.
+     */
     public boolean recognizesFormerSummaries() {
         return number >= LogFormat.PROCESS_GAUGES;
     }
 
-    /** Whether the names of host metrics match as whole words. Older entries take {@code system_processed} for {@code system_process}. */
+    /**
+     * Returns whether host metric names are matched by whole words. In older entries, {@code system_process} also
+     * matches {@code system_processed}.
+     */
     public boolean matchesHostMetricsByWord() {
         return number >= LogFormat.PROCESS_GAUGES;
     }
 
-    /** Whether a recount looks for {@code sum_recent} in the rules. Older entries do not count that work. */
+    /**
+     * Returns whether recomputing a gauge sum checks the rules for {@code sum_recent}. Older entries do not count that
+     * work.
+     */
     public boolean supportsRecentSums() {
         return number >= LogFormat.RECENT_SUMS;
     }
 
-    /** Returns the {@link StateView#storedFormat} after the entry. */
+    /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
     public int stored() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;
     }

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** How entries of format 8 choose the {@link GroupTombstones} to keep. */
+/** The eviction policy for {@link GroupTombstones} in log format 8. Used only to replay entries of that format. */
 final class Format8GroupTombstones {
-    /** For each job, this many with trouble, and this many without. */
+    /**
+     * The maximum number of tombstones per job. Groups with and without problems in their runs are counted separately.
+     */
     private static final int EACH_MAX = 10;
 
     private static final long BYTES_MAX = 2 << 20;
@@ -16,7 +18,7 @@ final class Format8GroupTombstones {
 
     private Format8GroupTombstones() {}
 
-    /** Adds a group, and drops others if there are too many. */
+    /** Adds a tombstone for the group, and evicts tombstones that exceed the count or size limit. */
     static GroupTombstones admitting(GroupTombstones gone, Group group) {
         if (!GroupTombstones.fits(group)) {
             return gone;
@@ -28,7 +30,7 @@ final class Format8GroupTombstones {
                 .sorted(GroupTombstones.OLDEST_FIRST)
                 .toList();
         if (alike.size() > EACH_MAX) {
-            // Containers that die one after the other are noticed by the oldest starts.
+            // Keep the oldest start pings, because they reveal containers that keep crashing.
             boolean isStillBad = group.runs().hasTrouble()
                     && all.stream()
                             .allMatch(each -> each.runs().hasTrouble()
@@ -44,7 +46,10 @@ final class Format8GroupTombstones {
         return next;
     }
 
-    /** The containers for which a good one has made up go with it, or they would be failing again. */
+    /**
+     * Evicts a tombstone together with the failed containers that it superseded, which would otherwise count as failing
+     * again.
+     */
     private static GroupTombstones dropping(GroupTombstones gone, Group group) {
         GroupTombstones next = gone.without(group.key());
         for (Group older : group.runs().hasTrouble()

@@ -9,12 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the labels of a group say about the machine that it runs on. Only the replay of format 8 uses it.
+ * The host identity inferred from a group's grouping labels. Used only to replay log format 8.
  *
- * @param role the other labels, which the next container of the same work has too
- * @param isGenerated whether a label has a value that is made for one container or one run
- * @param cronJob for the pod of a CronJob in Kubernetes, its name and index; otherwise empty
- * @param slot for such a pod, its scheduled time, which its retries share
+ * @param role the labels that do not identify the host, and that the workload's next container therefore shares
+ * @param isGenerated true if a label value was generated for a single container or run
+ * @param cronJob the name and index of the Kubernetes CronJob, or empty if the host is not a CronJob pod
+ * @param slot the CronJob pod's scheduled time, which its retries share
  */
 record Format8HostName(GroupingKey role, boolean isGenerated, String cronJob, String slot) {
     private static final Set<String> LABELS = Set.of(
@@ -32,7 +32,7 @@ record Format8HostName(GroupingKey role, boolean isGenerated, String cronJob, St
             "build_id",
             "pid");
 
-    /** A container of Docker, a UUID, or a pod, whose suffix has no vowels. */
+    /** Matches a Docker container ID, a UUID, or a pod name suffix, which has no vowels. */
     private static final Pattern GENERATED = Pattern.compile("[0-9a-f]{12}|-[bcdfghj-np-tv-xz24-9]{5}$");
 
     private static final Pattern CRON_POD = Pattern.compile("(.+)-([2-9]\\d{7})(-\\d+|)-[a-z0-9]{5}");
@@ -61,7 +61,7 @@ record Format8HostName(GroupingKey role, boolean isGenerated, String cronJob, St
                 role.add(label);
             }
         }
-        // Each pod may land on another node.
+        // Each pod may be scheduled on a different Kubernetes node.
         boolean hasPod = !cronJob.isEmpty();
         role.removeIf(
                 label -> hasPod && (label.name().equals("node") || label.name().equals("node_name")));

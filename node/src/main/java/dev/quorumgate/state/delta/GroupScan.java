@@ -8,29 +8,36 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Visits the groups that a selector matches, in the order of their keys, until the command has to pause. For one use. */
+/**
+ * Visits the groups that match a selector in key order, and pauses when the command has used its work budget.
+ * Single-use.
+ */
 public final class GroupScan {
-    /** No key is lower, because a job is not empty. */
+    /** The lowest possible grouping key, because a job name is never empty. */
     public static final GroupingKey FIRST = GroupingKey.ofJob("\0");
 
-    /** The next group is mostly not in the cache of the processor. */
+    /** The cost of visiting a group, which is usually a CPU cache miss. */
     private static final long VISIT_STEPS = 1;
 
     private final GroupsDelta delta;
     private final long pauseAtSteps;
     private @Nullable GroupingKey next;
 
-    /** @param pauseAtSteps the work of the command after which the scan pauses */
+    /**
+     * Creates a scan.
+     *
+     * @param pauseAtSteps the number of work units that the command may use before the scan pauses
+     */
     public GroupScan(GroupsDelta delta, long pauseAtSteps) {
         this.delta = delta;
         this.pauseAtSteps = pauseAtSteps;
     }
 
     /**
-     * Scans from a key on. The visitor may change the group that it gets.
+     * Scans the groups, starting at the key {@code from}. The visitor may modify the group that it receives.
      *
-     * @param isWanted is asked before the selector, whose patterns may be slow
-     * @return the key at which the scan has paused; empty if it is complete
+     * @param isWanted a filter that is tested before the selector, whose patterns may be slow
+     * @return the key at which to resume, or empty if the scan is complete
      */
     public Optional<GroupingKey> run(
             GroupSelector selector, GroupingKey from, Predicate<Group> isWanted, Consumer<Group> visitor) {

@@ -28,15 +28,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next view while it is being built. It has references to immutable trees, which each write replaces, and updates all derived data: the
- * hash, the counts and the index of names. For one thread.
+ * The mutable working copy of the groups, from which the next {@link StateView} is built. Each write replaces
+ * references to immutable trees, and updates all derived data: the state hash, the counts and the name index. Not
+ * thread-safe.
  */
 public final class GroupsDelta {
     private static final long GROUP_STEPS = 20;
     private static final long NEW_GROUP_STEPS = 35;
     private static final long FAMILY_STEPS = 4;
 
-    /** The runs of a group are hashed before and after a change, in small pieces. */
+    /** The work per byte of a group's run history, which is hashed in small chunks before and after each change. */
     private static final long RUNS_HASHED = 4;
 
     private final EntryFormat format;
@@ -47,17 +48,17 @@ public final class GroupsDelta {
     private SortedTree<GroupingKey, Group> byKey;
     private LabelNameSets labelNameSets;
 
-    /** The result of the latest search, as a hint for the next one. A push looks up its group several times. */
+    /** The tree path of the last group lookup, used as a hint because a push looks up its group several times. */
     private @Nullable TreePath<GroupingKey, ?> lastGroup;
 
-    /** Without the changes to {@link #names}. */
+    /** The state hash, excluding the changes to {@link #names}. */
     private long stateHash;
 
     private long seriesCount;
     private ActiveRules rules;
     private Backlog backlog;
 
-    /** Everything that {@link #restore} restores. */
+    /** A snapshot of the working copy, to which {@link #restore} rolls back. */
     public record Savepoint(
             SortedTree<GroupingKey, Group> byKey,
             NameIndexDelta.Savepoint names,
@@ -128,14 +129,14 @@ public final class GroupsDelta {
         rules = next;
     }
 
-    /** Returns why a key is too long for the patterns of the rules, or of those that are being counted. */
+    /** Returns an error message if the key is too long to match against the patterns of the active or pending rules. */
     public Optional<String> tooLong(GroupingKey key) {
         return rules.document()
                 .tooLong(key)
                 .or(() -> backlog.rules().flatMap(next -> next.document().tooLong(key)));
     }
 
-    /** Returns the number of pushed series of a group, which needs a look at each family. */
+    /** Counts a group's pushed series, and charges the work of visiting each family. */
     public long seriesOf(Group group) {
         work.spendExcused(1 + group.families().size() / 2, 0);
         return group.families().seriesCount();
@@ -146,7 +147,7 @@ public final class GroupsDelta {
         return format.expiresSeries() ? rules.renewal() : 0;
     }
 
-    /** Returns the family of a group; null if there is none. */
+    /** Returns the group's family with the given name, or null if the group or the family does not exist. */
     public @Nullable GroupFamily family(GroupingKey key, String name) {
         Group group = group(key);
         return group == null ? null : group.families().get(name);
@@ -160,7 +161,7 @@ public final class GroupsDelta {
         return group == null || group.isExpired() ? 0 : 1;
     }
 
-    /** Returns a family that the group must have. */
+    /** Returns the group's family with the given name, and throws if it does not exist. */
     GroupFamily held(GroupingKey key, String name) {
         Group group = byKey.get(key);
         GroupFamily held = group == null ? null : group.family(name);
@@ -174,7 +175,9 @@ public final class GroupsDelta {
         return groupSlot(key).value();
     }
 
-    /** Returns the key under which a group is stored. That is the given one, unless the group was {@linkplain #rename renamed}. */
+    /**
+     * Returns the key under which a group is stored: the given key, unless the group was {@linkplain #rename renamed}.
+     */
     public GroupingKey presentKey(GroupingKey key) {
         if (!key.labels().contains(GroupingKey.NO_INSTANCE) || group(key) != null) {
             return key;
@@ -189,7 +192,10 @@ public final class GroupsDelta {
         return group == null ? Group.empty(key, sequence) : group;
     }
 
-    /** Returns the group with this key, to which series of {@code source} are about to move. Unless it was pushed, it takes over the times. */
+    /**
+     * Returns the group under {@code key} that is to receive series from {@code source}. If that group was never
+     * pushed, the result inherits the source's timestamps.
+     */
     public Group heirOf(Group source, GroupingKey key, long sequence) {
         Group present = group(key);
         return present != null && present.wasPushed()
@@ -227,7 +233,7 @@ public final class GroupsDelta {
         return new Savepoint(byKey, names.savepoint(), labelNameSets, stateHash, seriesCount, rules, backlog);
     }
 
-    /** Returns to the savepoint, and removes the limit on comparisons. */
+    /** Rolls back to the savepoint, and lifts the legacy limit on series comparisons. */
     public void restore(Savepoint savepoint) {
         names.restore(savepoint.names);
         byKey = savepoint.byKey;
@@ -238,7 +244,10 @@ public final class GroupsDelta {
         backlog = savepoint.backlog;
     }
 
-    /** Describes the number that has grown beyond a limit since {@code before}; null if there is none. */
+    /**
+     * Returns an error message if the group or series count has grown since the savepoint and exceeds its limit, or
+     * null otherwise.
+     */
     @Nullable
     String excess(Savepoint before, StoreLimits limits) {
         if (byKey.size() > limits.groups() && byKey.size() > before.byKey.size()) {
@@ -255,11 +264,11 @@ public final class GroupsDelta {
     }
 
     /**
-     * Adds or replaces a group, and changes its families.
+     * Adds or replaces a group, and updates its families.
      *
-     * @param group has the families from before the change
-     * @param written sorted families that take the place of those with their names; their {@link GroupFamily#heldSince} is ignored
-     * @param removed sorted names of other families of the group
+     * @param group the group, still with its families from before the change
+     * @param written the families to add or replace, sorted by name; their {@link GroupFamily#heldSince} is ignored
+     * @param removed the sorted names of the families to remove, none of which is in {@code written}
      */
     public void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
         GroupingKey key = group.key();
@@ -277,7 +286,7 @@ public final class GroupsDelta {
         for (String name : removed) {
             removeFamily(key, Objects.requireNonNull(group.families().get(name)));
         }
-        // Beyond the limit, everything is taken back.
+        // Stop at the comparison limit, because the caller then rolls back the whole write.
         for (int i = 0; i < old.length && !names.isTooMuchToCompare(); i++) {
             account(key, old[i], next.get(i));
             names.put(key, old[i], next.get(i), sequence);
@@ -285,7 +294,10 @@ public final class GroupsDelta {
         countForLimits(key, 0, seriesCount - seriesBefore);
     }
 
-    /** Returns {@code written} as it is stored in place of {@code old}. Equal metadata is stored once. */
+    /**
+     * Returns the form in which {@code written} is stored when it replaces {@code old}. Equal metadata shares one
+     * instance.
+     */
     private GroupFamily successor(@Nullable GroupFamily old, GroupFamily written, long sequence) {
         FamilyMetadata pushed = written.metadata();
         if (old == null || old.metadata().type() != pushed.type()) {
@@ -294,29 +306,31 @@ public final class GroupsDelta {
         return written.with(old.metadata().equals(pushed) ? old.metadata() : names.shared(pushed), old.heldSince());
     }
 
-    /** Sets the last failure of a group. If there is no such group, it is created without families. */
+    /** Sets a group's last failure. A missing group is created without families. */
     public void fail(GroupingKey key, Group.Failure failure, long sequence) {
         Group old = groupOrEmpty(key, sequence);
-        // Failures keep their own record from expiring, but not old metrics.
+        // A failure renews the TTL of a group that only records failures, but must not keep old metrics from expiring.
         long renewal = old.wasPushed() ? old.renewedNanos() : rules.renewal();
         putGroup(old.toBuilder().failure(failure).renewed(renewal).build());
     }
 
-    /** Records that a stored group has totals of exports. */
+    /** Records that a stored group contains totals from OTLP exports. */
     public void markExported(Group group) {
         if (!group.hasExports()) {
             putGroup(group.toBuilder().hasExports(true).build());
         }
     }
 
-    /** Replaces the runs of a stored group. */
     public void setRuns(Group group, RunHistory runs) {
         if (!runs.equals(group.runs())) {
             putGroup(group.toBuilder().runs(runs).build());
         }
     }
 
-    /** Adds or replaces a group with its two times. The caller accounts for its families. */
+    /**
+     * Adds or replaces a group, including its push time and failure time series. The caller accounts for the pushed
+     * families.
+     */
     private void putGroup(Group group) {
         GroupingKey key = group.key();
         TreePath<GroupingKey, Group> slot = groupSlot(key);
@@ -348,7 +362,9 @@ public final class GroupsDelta {
         }
     }
 
-    /** Removes {@code instance=""} from the key of a group. The new key must be free. No scrape changes. */
+    /**
+     * Removes {@code instance=""} from a group's key, which does not change scrape output. The new key must be unused.
+     */
     public void rename(Group group) {
         GroupingKey from = group.key();
         GroupingKey to = from.without(GroupingKey.NO_INSTANCE);
@@ -370,10 +386,10 @@ public final class GroupsDelta {
         byKey = others.with(to, renamed);
     }
 
-    /** Removes the families of a group, and keeps its times. */
+    /** Marks a group as expired, which removes its families but keeps its push and failure times. */
     public void expire(Group group, long renewedNanos) {
         removeFamilies(group);
-        // An undo takes a source for the sign of a PUT that came later.
+        // Clear the sources, because an undo treats a recorded source as evidence of a later PUT.
         RecentPushers sources = format.mergesOnUndo() ? RecentPushers.NONE : group.sources();
         putGroup(group.toBuilder()
                 .expired()
@@ -407,7 +423,7 @@ public final class GroupsDelta {
         names.remove(key, old);
     }
 
-    /** Removes everything, at no cost: the empty trees exist already, and the hash of nothing is 0. */
+    /** Removes all groups without visiting them: the empty trees already exist, and their hash is 0. */
     public void clear() {
         byKey = StateView.EMPTY.byKey();
         names.clear();
@@ -417,7 +433,9 @@ public final class GroupsDelta {
         rules = rules.with(ActiveRules.noUsage(rules.document()));
     }
 
-    /** Restores a stored group with these sorted families, after their names. */
+    /**
+     * Loads a persisted group with its families, which must be sorted. Their name index entries must already be loaded.
+     */
     public void restoreGroup(Group group, List<GroupFamily> stored) {
         List<GroupFamily> families = stored.stream()
                 .map(held -> held.with(names.shared(held.metadata()), held.heldSince()))
@@ -436,7 +454,7 @@ public final class GroupsDelta {
         seriesCount += series;
     }
 
-    /** Updates the usage of the limits in the rules, also in those that are being counted. */
+    /** Updates the usage counters for the limits of the active and pending rules. */
     private void countForLimits(GroupingKey key, long groups, long series) {
         if (groups != 0 || series != 0) {
             ActiveRules.Usage change = new ActiveRules.Usage(groups, series);
@@ -450,12 +468,15 @@ public final class GroupsDelta {
                 GROUP_STEPS + (comesOrGoes ? NEW_GROUP_STEPS + 2L * key.labels().size() : 0), key.encoded().length);
     }
 
-    /** Returns how pushes with this key are added up; empty if they replace each other. */
+    /** Returns the aggregation settings for pushes to the key, or empty if pushes replace the stored values. */
     public Optional<Aggregation> aggregationOf(GroupingKey key) {
         return rules().document().aggregationOf(key, matching());
     }
 
-    /** Returns how the stored values of a group were added up, by a rule or by exports; empty if they are no totals. */
+    /**
+     * Returns the aggregation settings that produced a group's totals, through a rule or OTLP exports, or empty if the
+     * group holds no totals.
+     */
     public Optional<Aggregation> aggregationOfTotals(GroupingKey key) {
         return aggregationOf(key)
                 .or(() -> Optional.ofNullable(group(presentKey(key)))

@@ -37,16 +37,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The next {@link History} while a batch is applied. For one thread. */
+/** The mutable working copy of the {@link History} while a batch is applied. Not thread-safe. */
 public final class HistoryDelta {
-    /** The work of an entry for each table whose rows are too old or too many. Later entries drop the rest; what is too old counts as gone meanwhile. */
+    /**
+     * The work units that one entry may spend per table on evicting expired or excess rows. Later entries evict the
+     * rest; until then, expired rows are treated as removed.
+     */
     private static final long AGED_STEPS_MAX = EntryWorkMeter.SLICE_STEPS / 8;
 
     private static final long KEY_STEPS = 15;
     private static final long JOB_STEPS = 10;
     private static final long GONE_STEPS = 150;
 
-    /** That many small groups make room for the largest one. */
+    /**
+     * The maximum number of tombstones evicted per insertion. This many small tombstones free enough space for the
+     * largest.
+     */
     private static final int GONE_DROPPED_MAX = 50;
 
     private final StateView before;
@@ -60,7 +66,7 @@ public final class HistoryDelta {
     /** The jobs that may have lost their last group. */
     private final Set<String> shrunkJobs = new TreeSet<>();
 
-    /** Without the changes to {@link #trash}. */
+    /** The history, excluding the changes to {@link #trash}. */
     private History history;
 
     public HistoryDelta(
@@ -109,7 +115,7 @@ public final class HistoryDelta {
         trash.restore(savepoint.trash());
     }
 
-    /** Records that a run of a group has ended, with a push or a ping. */
+    /** Records in the job's push history that a push or a ping ended a run of the group. */
     public void ran(GroupingKey key) {
         if (!format.keepsHistory()) {
             return;
@@ -126,7 +132,7 @@ public final class HistoryDelta {
         }
     }
 
-    /** Records a ping of a stored group. It ends the refusal of an earlier ping, but not that of a push. */
+    /** Records a ping to a stored group. This clears the record of a refused ping, but not of a refused push. */
     public void pinged(GroupingKey key, boolean isEnd) {
         RefusedGroups.Entry earlier = history.refused().byKey().get(key);
         if (earlier != null && earlier.refusal().kind() == Run.Kind.PING_REFUSED) {
@@ -149,7 +155,10 @@ public final class HistoryDelta {
         }
     }
 
-    /** Forgets all that lets a job exist without groups, except the rules. */
+    /**
+     * Clears everything except the rules that lets a job exist without groups: refused pushes, group tombstones and run
+     * counters.
+     */
     public void wipe() {
         work.spendExcused(history.ledgers().byJob().size(), 0);
         history.ledgers()
@@ -163,7 +172,7 @@ public final class HistoryDelta {
         return history.ledgers();
     }
 
-    /** Changes the ledger of a job, if the format has ledgers. */
+    /** Updates a job's run counters, if the log format supports them. */
     public void changeLedger(String job, UnaryOperator<JobRunCounters> change) {
         if (format.keepsLedgers()) {
             JobRunCounters old = history.ledgers().of(job);
@@ -172,7 +181,7 @@ public final class HistoryDelta {
         }
     }
 
-    /** Keeps the runs of a group that leaves the view. Format 8 keeps only some. */
+    /** Keeps the runs of an expired or deleted group in a tombstone. Format 8 does so only for some groups. */
     public void keepRuns(Group group) {
         GroupingKey key = group.key();
         if (format.keepsAllGoneGroups()) {
@@ -212,7 +221,10 @@ public final class HistoryDelta {
         return history.refused();
     }
 
-    /** Returns the runs of a group, or those that it had before it expired. Its settings also outlast a deletion. */
+    /**
+     * Returns a group's run history, falling back to its tombstone if the group had expired. Ping settings also survive
+     * a deletion.
+     */
     public RunHistory runsOf(Group group) {
         Group gone = gone(group.key());
         if (gone == null || group.runs().stated().isPresent()) {
@@ -223,7 +235,7 @@ public final class HistoryDelta {
                 : group.runs().with(gone.runs().stated());
     }
 
-    /** Returns the pace of a group, or the one that it had before it was gone. */
+    /** Returns a group's run intervals, falling back to its tombstone. */
     public RunIntervals paceOf(Group group) {
         if (!format.keepsPace()) {
             return RunIntervals.NONE;
@@ -247,7 +259,7 @@ public final class HistoryDelta {
         }
     }
 
-    /** Returns the gone groups of a job that a client may delete. */
+    /** Returns the job's group tombstones that the client has permission to delete. */
     public List<Group> deletableGone(String job, Permissions client) {
         List<Group> deletable = new ArrayList<>();
         for (Group gone : history.gone().ofJob(job)) {
@@ -259,7 +271,7 @@ public final class HistoryDelta {
         return deletable;
     }
 
-    /** Returns when a job has last run, in Unix nanoseconds; 0 for never. */
+    /** Returns the time of a job's last run in Unix nanoseconds, or 0 if it has never run. */
     public long lastRunOf(String job) {
         PushHistory pushes = history.jobs().get(job);
         return pushes == null ? 0 : TimeUnit.SECONDS.toNanos(pushes.last());
@@ -270,9 +282,9 @@ public final class HistoryDelta {
     }
 
     /**
-     * Records that an import has offered a group, so that its deletions are remembered from now on.
+     * Records that an import included the group, so that the group's deletions are tracked from now on.
      *
-     * @param sequence see {@link ImportedKeys.Entry#sequence}
+     * @param sequence the sequence number to store as {@link ImportedKeys.Entry#sequence}
      */
     public void imported(GroupingKey key, long sequence) {
         imported(key, new ImportedKeys.Entry(deletedAtNanos(key), sequence));
@@ -287,14 +299,14 @@ public final class HistoryDelta {
         return Objects.requireNonNullElse(history.imports().byKeyHash().get(key.hash64()), ImportedKeys.Entry.NONE);
     }
 
-    /** Returns when a group was last deleted or expired, as far as that is remembered; otherwise 0. */
+    /** Returns when a group was last deleted or expired, or 0 if unknown. */
     public long deletedAtNanos(GroupingKey key) {
         DeletedGroup deleted = trash.group(key);
         return Math.max(
                 deleted == null ? 0 : deleted.deletedAtNanos(), importOf(key).deletedAtNanos());
     }
 
-    /** Records that a group is deleted or expires. */
+    /** Records the deletion or expiry time of an imported group, and clears the group's refused push. */
     public void deleted(GroupingKey key) {
         if (history.imports().byKeyHash().get(key.hash64()) != null) {
             imported(key, new ImportedKeys.Entry(timeNanos, importOf(key).sequence()));
@@ -302,12 +314,15 @@ public final class HistoryDelta {
         forgetRefusal(key);
     }
 
-    /** Records that a group is gone, which may not be in the trash. */
+    /**
+     * Schedules a check of whether the group's job still exists, because the group was removed and may not be in the
+     * trash.
+     */
     public void removed(GroupingKey key) {
         shrunkJobs.add(key.job());
     }
 
-    /** Returns the accepted request with this id. */
+    /** Returns the accepted request with the given idempotency key, or empty if the key is unknown or expired. */
     public Optional<IdempotencyKeys.Use> use(UUID id) {
         return Optional.ofNullable(history.keys().byId().get(id)).filter(use -> !use.isExpired(timeNanos));
     }
@@ -334,7 +349,7 @@ public final class HistoryDelta {
         history = history.with(history.batches().with(origin, outcomes, sequence));
     }
 
-    /** Returns the history after the batch. */
+    /** Drops the history of jobs that no longer exist, and returns the history after the batch. */
     public History finish() {
         history = savepoint();
         if (groups.rules().version() != before.rules().version()) {

@@ -25,11 +25,12 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for the pushes and restores in entries before {@link LogFormat#BOUNDED_WORK}, for one command. It finds the same groups as
- * {@link DuplicateSeries}. But its way of counting decides which of those commands are refused, so it must not change.
+ * The duplicate series search for one push or restore in an entry older than {@link LogFormat#BOUNDED_WORK}. It finds
+ * the same groups as {@link DuplicateSeries}, but its work accounting determines which commands are rejected on replay,
+ * so it must not change.
  */
 final class LegacyDuplicateSearch extends DuplicateSearch {
-    /** The limit of the search for the families that a command adds: about a second. */
+    /** The work limit for searching all families that one command adds, equivalent to about a second. */
     private static final long WORK_MAX = 10_000_000;
 
     static final String TOO_MUCH =
@@ -45,7 +46,10 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
     private final WorkBudget effort = new WorkBudget(WORK_MAX);
     private final LabelSubsetCache containedSets;
 
-    /** Encoding the labels of a time series takes much longer than comparing them, so a leaf keeps them. They depend on its keys alone. */
+    /**
+     * The push time or failure time families of a tree leaf's groups. The leaf caches them, because encoding their
+     * labels takes much longer than comparing them, and the labels depend only on the leaf's keys.
+     */
     private record TimeSeries(List<MetricFamily> families) {}
 
     LegacyDuplicateSearch(GroupsDelta groups) {
@@ -58,7 +62,7 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
         return effort.isExceeded();
     }
 
-    /** What these searches remember changes the count of later ones. */
+    /** Always returns true, because each search fills a cache that affects the work count of later searches. */
     @Override
     boolean isNeededToRemoveFrom(FamilyIndexEntry named) {
         return true;
@@ -82,7 +86,8 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
         if (groups.labelNameSets().hasOnly(ownNames)) {
             return List.of();
         }
-        // A look at all groups with the family costs at least as much, so this trial at most doubles the work.
+        // Scanning all groups with the family costs at least this budget, so trying the lookup first at most doubles
+        // the work.
         WorkBudget trial = new WorkBudget(Math.max(
                 TRIAL_STEPS_MIN,
                 SERIES_STEPS * ((long) holders.size() + held.family().metricCount())));
@@ -91,7 +96,10 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
         return duplicates == null ? byScan(holders, key, held, total) : duplicates;
     }
 
-    /** Looks up each group that can have one of the series. Returns null if that is too much work. */
+    /**
+     * Finds duplicates by looking up each group that could contain one of the family's series. Returns null if the
+     * budget is exceeded.
+     */
     private @Nullable List<GroupingKey> byLookUp(
             SortedTree<GroupingKey, Integer> holders, List<String> ownNames, GroupFamily held, WorkBudget trial) {
         Map<GroupingKey, Set<ByteBuffer>> seriesByCandidate = new TreeMap<>();
@@ -151,8 +159,8 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
     }
 
     /**
-     * Returns the family for each position in a leaf of the index. Its values may be outdated. They are read on demand, because the group that
-     * is being changed may have lost the family already.
+     * Returns a function from a position in a name index leaf to that group's family, whose values may be outdated.
+     * Families are read lazily, because the group being modified may already have lost the family.
      */
     private IntFunction<MetricFamily> seriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
         if (TimeFamilies.reserves(name)) {
@@ -168,7 +176,7 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
                 .toList());
     }
 
-    /** Returns whether {@code held} has one of the series. Returns false if the limit is exceeded. */
+    /** Returns whether the family contains any of the given series, or false if the budget is exceeded. */
     private static boolean holdsAny(MetricFamily held, Set<ByteBuffer> series, WorkBudget effort) {
         for (MetricCursor metric = held.cursor(); metric.nextMetric(); ) {
             if (!effort.spend(SERIES_STEPS, labelBytes(metric))) {

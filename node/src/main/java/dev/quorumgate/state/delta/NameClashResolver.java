@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the {@linkplain NameClashes clashes} between stored families, and decides which of them is exposed. */
+/**
+ * Finds {@linkplain NameClashes name clashes} between stored families, such as a histogram {@code x} and a gauge
+ * {@code x_count}, and decides which family is exposed.
+ */
 final class NameClashResolver {
     private NameClashResolver() {}
 
-    /** Returns the families whose exposed type collides with that of {@code named}, sorted by name. */
+    /** Returns the index entries whose exposed sample names clash with the given entry, sorted by name. */
     static List<FamilyIndexEntry> of(FamilyIndexEntry named, SortedTree<String, FamilyIndexEntry> byName) {
         List<FamilyIndexEntry> colliding = new ArrayList<>();
         for (NameClashes.Colliding other :
@@ -28,7 +31,9 @@ final class NameClashResolver {
         return family == null ? null : family.type();
     }
 
-    /** Returns whether {@code first} hides {@code second} if they collide. */
+    /**
+     * Returns whether {@code first} takes precedence over {@code second}, and therefore hides it if their names clash.
+     */
     static boolean precedes(FamilyIndexEntry first, FamilyIndexEntry second) {
         long since = first.exposedSince();
         long otherSince = second.exposedSince();

@@ -16,14 +16,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of family names in the next view, while it is being built. It follows each family that a group gets or loses, and decides which
- * families are exposed. For one thread.
+ * The mutable working copy of the name index, which maps each family name to its holders: the groups that contain the
+ * family. It tracks every family that a group gains or loses, and decides which families are exposed in scrapes. Not
+ * thread-safe.
  */
 public final class NameIndexDelta {
-    /** The work to add a group to the entry of a name, or to remove it. */
+    /** The work units for adding a group to an index entry, or removing it. */
     private static final long HOLDER_STEPS = 12;
 
-    /** Has the families of other groups. */
     private final GroupsDelta groups;
 
     private final boolean untypedFits;
@@ -32,22 +32,22 @@ public final class NameIndexDelta {
     private final DuplicateSearch usualSearch;
     private DuplicateSearch duplicates;
 
-    /** The result of the latest search, as a hint for the next one. The names of a push are often neighbours. */
+    /** The tree path of the last name lookup, used as a hint because the names in a push are often adjacent. */
     private @Nullable TreePath<String, ?> lastName;
 
     /** Families that were added since the savepoint and are not exposed. */
     private final List<MetricFamily> unexposed = new ArrayList<>();
 
-    /** Families of other groups that a write has hidden. They may be exposed again since. */
+    /** Families of other groups that a write may have hidden. They may since have been exposed again. */
     private final List<FamilyId> displaced = new ArrayList<>();
 
     /** Identifies a family of a group. */
     record FamilyId(GroupingKey key, String name) {}
 
-    /** Another group with an equal series. */
+    /** Another group that contains a series with the same name and labels. */
     private record Duplicate(GroupingKey key, FamilyMetadata metadata) {}
 
-    /** Everything that {@link #restore} restores. */
+    /** A snapshot of the name index, to which {@link #restore} rolls back. */
     record Savepoint(SortedTree<String, FamilyIndexEntry> byName, long hashChange) {}
 
     NameIndexDelta(GroupsDelta groups, SortedTree<String, FamilyIndexEntry> byName) {
@@ -62,20 +62,21 @@ public final class NameIndexDelta {
         return byName;
     }
 
-    /** Returns what the changes add to the state hash. */
+    /** Returns the amount that the name index changes add to the state hash. */
     long hashChange() {
         return hashChange;
     }
 
     /**
-     * Begins a command. This matters only without {@link EntryFormat#countsComparisons}: if comparisons are limited, the caller must check
-     * {@link #isTooMuchToCompare}, and restore the delta if it is true.
+     * Enables or disables the legacy limit on series comparisons at the start of a command. This has no effect if
+     * {@link EntryFormat#countsComparisons} is true. With the limit enabled, the caller must check
+     * {@link #isTooMuchToCompare}, and roll back if it is true.
      */
     public void limitComparisons(boolean limited) {
         duplicates = limited && !groups.format().countsComparisons() ? new LegacyDuplicateSearch(groups) : usualSearch;
     }
 
-    /** Returns whether the families that were added since the command began need too many comparisons. */
+    /** Returns whether the families added by the current command exceeded the legacy limit on series comparisons. */
     boolean isTooMuchToCompare() {
         return duplicates.isExceeded();
     }
@@ -86,7 +87,7 @@ public final class NameIndexDelta {
         return new Savepoint(byName, hashChange);
     }
 
-    /** Returns to the savepoint, and removes the limit on comparisons. */
+    /** Rolls back to the savepoint, and lifts the legacy limit on series comparisons. */
     public void restore(Savepoint savepoint) {
         limitComparisons(false);
         byName = savepoint.byName;
@@ -103,7 +104,7 @@ public final class NameIndexDelta {
         return List.copyOf(unexposed);
     }
 
-    /** Returns the families of other groups that were exposed at {@code savepoint} and are withheld now. */
+    /** Returns the families of other groups that were exposed at {@code savepoint} and are now hidden from scrapes. */
     List<FamilyId> newlyWithheld(Savepoint savepoint) {
         if (displaced.isEmpty()) {
             return List.of();
@@ -115,22 +116,25 @@ public final class NameIndexDelta {
                 .toList();
     }
 
-    /** Returns an instance of equal metadata that other groups use already, if there is one. */
+    /** Returns an equal metadata instance that other groups already use, or the argument if there is none. */
     FamilyMetadata shared(FamilyMetadata pushed) {
         return named(pushed.name()).shared(pushed);
     }
 
-    /** Returns whether the family of the group is exposed with this metadata. New values for its series then do not concern the index. */
+    /**
+     * Returns whether the group's family is exposed with the given metadata. If so, new values for its series need no
+     * index update.
+     */
     boolean exposes(GroupingKey key, FamilyMetadata metadata) {
         FamilyIndexEntry named = named(metadata.name());
         return named.isExposedAs(metadata) && named.earlierDuplicates(key) == 0;
     }
 
-    /** Replaces {@code old} by {@code next}, and records whether it is not exposed. */
+    /** Updates the index for a group's added or replaced family, and records the family if it is not exposed. */
     void put(GroupingKey key, @Nullable GroupFamily old, GroupFamily next, long sequence) {
         GroupFamily claims = claimsOf(old, next);
         if (claims == null && exposes(key, next.metadata())) {
-            return; // the usual push only has new values
+            return; // a typical push only changes values
         }
         FamilyIndexEntry before = named(next.name());
         FamilyIndexEntry after = before;
@@ -147,11 +151,14 @@ public final class NameIndexDelta {
         }
     }
 
-    /** Returns the series that have to be compared with other groups; null if there are none. */
+    /**
+     * Returns the series of {@code next} that must be checked for duplicates in other groups, or null if there are
+     * none.
+     */
     private @Nullable GroupFamily claimsOf(@Nullable GroupFamily old, GroupFamily next) {
         SeriesTree before = old == null ? null : old.tree();
         SeriesTree after = next.tree();
-        // Without duplicates, the series that the group had before cannot add to the result.
+        // If no duplicates are stored, only newly added series can be duplicates.
         if (old != null
                 && before != null
                 && after != null
@@ -163,13 +170,13 @@ public final class NameIndexDelta {
         return old != null && old.hasSeriesOf(next) ? null : next;
     }
 
-    /** Removes a family that the group had. */
+    /** Removes a group's family from the index. */
     void remove(GroupingKey key, GroupFamily old) {
         FamilyIndexEntry before = named(old.name());
         putNamed(before, unclaimed(before, key, old).without(key, old.metadata().type()));
     }
 
-    /** Follows a group to its new key. Its series stay the same, and so do their duplicates. */
+    /** Moves a family to its group's new key. The series do not change, so neither do their duplicates. */
     void rename(GroupingKey from, GroupingKey to, FamilyMetadata family) {
         spendOnHolder(from);
         spendOnHolder(to);
@@ -179,7 +186,7 @@ public final class NameIndexDelta {
                 before.with(to, family, before.earlierDuplicates(from), 0).without(from, family.type()));
     }
 
-    /** Returns the other groups that have a series of this family, with its type or with one that fits. */
+    /** Returns the other groups that contain a series of the given family, with the same or a compatible type. */
     public List<GroupingKey> duplicatesOf(GroupingKey key, GroupFamily held) {
         FamilyIndexEntry named = named(held.name());
         List<GroupingKey> found = new ArrayList<>(duplicates.ofSameType(named, key, held, false));
@@ -187,7 +194,7 @@ public final class NameIndexDelta {
         return found;
     }
 
-    /** Searches the duplicate series of a name again, as a node does when it loads its store. */
+    /** Recomputes the duplicate counts for a metric name, as a node does when it loads its store. */
     public void recount(String name) {
         FamilyIndexEntry before = named(name);
         FamilyIndexEntry after = before.withoutGroups();
@@ -201,19 +208,19 @@ public final class NameIndexDelta {
         putNamed(before, after);
     }
 
-    /** Restores a stored name, before the groups that have it. */
+    /** Loads a persisted index entry. Must be called before loading the groups that use its name. */
     public void restoreName(FamilyIndexEntry named) {
         hashChange += named.hash();
         expose(named);
     }
 
-    /** Restores a stored family. The name keeps its stored HELP text and unit. */
+    /** Indexes a persisted family. The index entry keeps its stored HELP text and unit. */
     void restoreFamily(GroupingKey key, GroupFamily held) {
         FamilyIndexEntry before = named(held.name());
         putNamed(before, claimed(before, key, held, false, held.heldSince()));
     }
 
-    /** Returns the entry for this name, or an empty one if no group has it. */
+    /** Returns the index entry for a metric name, or an empty entry if no group uses the name. */
     private FamilyIndexEntry named(String name) {
         TreePath<String, FamilyIndexEntry> slot = byName.slotNear(name, lastName);
         lastName = slot;
@@ -221,15 +228,15 @@ public final class NameIndexDelta {
         return named == null ? FamilyIndexEntry.empty(name) : named;
     }
 
-    /** Applies the rules of the batch. */
+    /** Returns whether families of the given type are exposed, according to the batch's log format. */
     private boolean isExposed(FamilyIndexEntry named, MetricType type) {
         return untypedFits ? named.exposes(type) : named.holders().get(0).type() == type;
     }
 
     /**
-     * Adds the group, and the claims of {@code held} on its series.
+     * Returns the index entry with the group added, and with the duplicate counts updated for the family's series.
      *
-     * @param limitsTwins whether the search for series with other types counts for the limit on comparisons
+     * @param limitsTwins true if the search among other metric types counts toward the comparison limit
      */
     private FamilyIndexEntry claimed(
             FamilyIndexEntry named, GroupingKey key, GroupFamily held, boolean limitsTwins, long sequence) {
@@ -242,7 +249,7 @@ public final class NameIndexDelta {
                 .with(key, held.metadata(), found.size() - later.size(), sequence);
     }
 
-    /** Removes the claims of {@code old} on its series. */
+    /** Returns the index entry without the duplicate counts caused by the series of {@code old}. */
     private FamilyIndexEntry unclaimed(FamilyIndexEntry named, GroupingKey key, GroupFamily old) {
         spendOnHolder(key);
         if (!duplicates.isNeededToRemoveFrom(named)) {
@@ -252,14 +259,19 @@ public final class NameIndexDelta {
                 .withTwins(-duplicates.ofOtherTypes(named, key, old, false).size());
     }
 
-    /** Removes the claims of {@code old}, which {@code next} is about to replace if it has the same type. */
+    /**
+     * Removes the duplicate counts caused by {@code old}. Also removes the group from the entry if {@code next} has a
+     * different type.
+     */
     private FamilyIndexEntry relinquished(FamilyIndexEntry named, GroupingKey key, GroupFamily old, GroupFamily next) {
         FamilyIndexEntry relinquished = unclaimed(named, key, old);
         MetricType type = old.metadata().type();
         return type == next.metadata().type() ? relinquished : relinquished.without(key, type);
     }
 
-    /** Returns the groups in {@code found} that have had a series of {@code held} for a shorter time. */
+    /**
+     * Returns the groups in {@code found} that first stored the metric no earlier than the given family's group did.
+     */
     private List<Duplicate> later(List<GroupingKey> found, GroupFamily held) {
         List<Duplicate> later = new ArrayList<>();
         for (GroupingKey duplicate : found) {
@@ -271,7 +283,7 @@ public final class NameIndexDelta {
         return later;
     }
 
-    /** Adds (+1) or removes (-1) an earlier duplicate for each of these groups. */
+    /** Adds {@code change} (+1 or -1) to each given group's count of earlier duplicates. */
     private FamilyIndexEntry countAsEarlier(FamilyIndexEntry named, List<Duplicate> later, int change) {
         FamilyIndexEntry adjusted = named;
         for (Duplicate duplicate : later) {
@@ -284,9 +296,10 @@ public final class NameIndexDelta {
     }
 
     /**
-     * Replaces {@code before} by {@code after}, and removes it from the view if no group has it any more.
+     * Replaces the index entry {@code before} with {@code after}, or removes the entry if no group uses the name any
+     * more.
      *
-     * @return the family as it is in the view now
+     * @return the entry as it is now stored
      */
     private FamilyIndexEntry putNamed(FamilyIndexEntry before, FamilyIndexEntry after) {
         FamilyIndexEntry put = after;
@@ -327,7 +340,10 @@ public final class NameIndexDelta {
         return earlier;
     }
 
-    /** Updates the later names that collide with {@code named}: it is added (+1) or removed (-1). */
+    /**
+     * Updates the clash counts of the newer names that clash with an index entry that is being added (+1) or removed
+     * (-1).
+     */
     private void collide(FamilyIndexEntry named, int change) {
         for (FamilyIndexEntry other : NameClashResolver.of(named, byName)) {
             if (NameClashResolver.precedes(named, other)) {

@@ -10,7 +10,10 @@ import dev.quorumgate.state.view.Refusal;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the changes to one group against the limits and the other groups. It is created before the changes, for one use. */
+/**
+ * Checks the changes to one group against the limits, and for conflicts with other groups. The constructor takes a
+ * savepoint, so it must run before the changes. Single-use.
+ */
 public final class PushCheck {
     private final GroupsDelta delta;
     private final GroupsDelta.Savepoint before;
@@ -24,7 +27,7 @@ public final class PushCheck {
         this.limits = limits;
     }
 
-    /** Makes the changes, and returns null if they are accepted. Otherwise it takes them back. */
+    /** Applies the changes, and returns null if they are accepted. Otherwise rolls them back and returns the reason. */
     public @Nullable Refusal change(GroupingKey key, Runnable changes) {
         Refusal refusal;
         try {

@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next {@link Senders} while one export is applied. A value is remembered only once its gain is
- * stored, so the next export makes up for a refused one. For one use.
+ * The mutable working copy of the {@link Senders} table while one OTLP export is applied. Changes stay pending until
+ * {@link #endAttempt}: a cumulative value is tracked only once its delta is stored, so the next export makes up for a
+ * rejected one. Single-use.
  */
 public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
@@ -24,10 +25,10 @@ public final class SendersDelta {
     private static final int DECODED_BYTES_PER_STEP = 4;
     private static final long COPIED_MARK_BYTES_PER_STEP = 8 * EntryWorkMeter.STEP_BYTES;
 
-    /** Notes start again at this size, because each export copies them. */
+    /** The size above which a metadata row is cleared, because each export copies the row. */
     private static final long NOTES_BYTES_MAX = 1 << 20;
 
-    /** After the quota was made smaller, each export frees this much more than it has added. */
+    /** The number of bytes that each export frees beyond what it adds, after the quota was lowered. */
     private static final long EXTRA_FREED_BYTES = 16 << 10;
 
     private final HistoryDelta history;
@@ -36,14 +37,14 @@ public final class SendersDelta {
     private final long timeNanos;
     private final SortedMap<Long, Open> senders = new TreeMap<>();
 
-    /** The senders that the present attempt has used. */
+    /** The senders used by the current attempt to store data points. */
     private final SortedMap<Long, Open> tried = new TreeMap<>();
 
     private final List<Long> removed = new ArrayList<>();
     private long forgotten;
     private long forgottenInAttempt;
 
-    /** One sender with its changes. */
+    /** A row of the sender table, with the committed and pending changes of the current export. */
     public static final class Open {
         private final Sender before;
         private final SortedMap<Long, byte[]> stored = new TreeMap<>();
@@ -71,12 +72,18 @@ public final class SendersDelta {
         this.timeNanos = timeNanos;
     }
 
-    /** Returns the number of stored points that have added nothing, because their sender may have been forgotten. */
+    /**
+     * Returns the number of stored points that added nothing to their totals, because their sender may have been
+     * evicted.
+     */
     public long forgotten() {
         return forgotten;
     }
 
-    /** Returns the remembered value of a stream, and counts the work to compare it with one of this size. */
+    /**
+     * Returns a stream's last value, or null if unknown. Charges the work of comparing it with a value of the given
+     * size.
+     */
     public @Nullable Metric latest(StreamIds stream, int bytes) {
         byte[] known = use(stream).get(stream.id());
         work.spend(
@@ -91,9 +98,10 @@ public final class SendersDelta {
     }
 
     /**
-     * Returns whether the value of an unknown stream may have counted before. Its gains then count from this value on, unless a higher one may have.
+     * Returns true if an unknown stream may have been evicted, so that its value may already have been counted. The
+     * value then becomes the baseline for later deltas, unless a higher value may have been counted.
      *
-     * @param forgottenNanos the last export of its process before that was forgotten; 0 if it never was
+     * @param forgottenNanos the time of the process's last export before its eviction, or 0 if it was never evicted
      */
     public boolean isLost(StreamIds stream, Metric value, long forgottenNanos) {
         if (!use(stream).before.hasReturned() && stream.startNanos() > forgottenNanos) {
@@ -109,27 +117,33 @@ public final class SendersDelta {
         return true;
     }
 
-    /** See {@link SenderTombstones#seenNanos}. */
+    /**
+     * Returns the last export time from a sender's tombstone, or 0 if it has no tombstone. See
+     * {@link SenderTombstones#seenNanos}.
+     */
     public long markOf(long id) {
         work.spendExcused(
                 EntryWorkMeter.Kind.SENDERS, 0, history.senders().marks().pageBytes() / 4);
         return history.senders().marks().seenNanos(id);
     }
 
-    /** Returns a value as it was before this export, and does not renew its sender. */
+    /** Returns a sender's value as it was before this export, without updating the sender's last-seen time. */
     public byte @Nullable [] peek(long sender, long key) {
         Sender known = history.senders().byId().get(sender);
         return known == null ? null : known.values().get(key);
     }
 
-    /** Returns {@link Sender#seenNanos} as it was before this export; 0 for an unknown sender. */
+    /** Returns a sender's {@link Sender#seenNanos} from before this export, or 0 if the sender is unknown. */
     public long seenNanos(long sender) {
         work.spendExcused(EntryWorkMeter.Kind.SENDERS, POINT_STEPS, 0);
         Sender known = history.senders().byId().get(sender);
         return known == null ? 0 : known.seenNanos();
     }
 
-    /** Returns a sender whose values are no streams. See {@link Sender#startNanos}. */
+    /**
+     * Opens a row of the sender table that holds process metadata instead of stream values. See
+     * {@link Sender#startNanos} for the start time.
+     */
     public Open notes(long id, long startNanos) {
         Open notes = senders.computeIfAbsent(id, any -> {
             Sender known = history.senders().byId().get(id);
@@ -154,7 +168,7 @@ public final class SendersDelta {
 
     private Open open(StreamIds stream) {
         Sender known = history.senders().byId().get(stream.sender());
-        // This is the work to write it again.
+        // Charge the work of writing the sender back.
         work.spend(
                 EntryWorkMeter.Kind.SENDERS,
                 SENDER_STEPS + (known == null ? 0 : known.values().size() / 4),
@@ -172,7 +186,9 @@ public final class SendersDelta {
                                 StreamValues.NONE));
     }
 
-    /** Keeps or drops the values whose gains were asked for since the previous call. */
+    /**
+     * Commits the changes made since the previous call if their data points were stored, and discards them otherwise.
+     */
     public void endAttempt(boolean isStored) {
         for (Open sender : tried.values()) {
             if (isStored) {
@@ -187,10 +203,10 @@ public final class SendersDelta {
     }
 
     /**
-     * Remembers the stored values, and forgets other senders to make room.
+     * Writes the committed changes to the sender table, and evicts senders that exceed the quota.
      *
-     * @param exportId see {@link Command.Export#id}
-     * @param bytesMax see {@link Command.Export#senderBytesMax}
+     * @param exportId the {@link Command.Export#id} to store for deduplication, or 0 for none
+     * @param bytesMax the table's size limit; see {@link Command.Export#senderBytesMax}
      */
     public void store(long exportId, long bytesMax) {
         Senders next = history.senders();

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The next {@link Trash} while a batch is applied. For one thread. */
+/** The mutable working copy of the {@link Trash} while a batch is applied. Not thread-safe. */
 public final class TrashDelta {
     private static final long GROUP_STEPS = 40;
     private static final long FAMILY_STEPS = 3;
@@ -26,12 +26,16 @@ public final class TrashDelta {
     private final Consumer<GroupingKey> afterDrop;
     private Trash trash;
 
-    /** The deletion that {@link #bytesOfLaterDeletions} was counted for. */
+    /** The ID of the deletion for which {@link #bytesOfLaterDeletions} was computed. */
     private long currentDeletion = -1;
 
     private long bytesOfLaterDeletions;
 
-    /** @param afterDrop gets the key of each group that can no longer be restored */
+    /**
+     * Creates a working copy of the trash.
+     *
+     * @param afterDrop called with the key of each group that can no longer be restored
+     */
     TrashDelta(
             Trash trash, GroupsDelta groups, OptionalLong bytesMax, long timeNanos, Consumer<GroupingKey> afterDrop) {
         this.trash = trash;
@@ -51,36 +55,36 @@ public final class TrashDelta {
         trash = savepoint;
     }
 
-    /** Returns a group that can be restored; null if there is none. */
+    /** Returns the deleted group with the given key, or null if it is not in the trash or has expired. */
     public @Nullable DeletedGroup group(GroupingKey key) {
         DeletedGroup deleted = trash.byKey().get(key);
         return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
     }
 
-    /** Returns the series of a deletion that can be restored; null if there are none. */
+    /** Returns the series that a deletion removed from the given group, or null if they cannot be restored. */
     public @Nullable DeletedGroup series(GroupingKey key, long deletion) {
         DeletedGroup deleted = series(deletion);
         return deleted == null || !deleted.key().equals(key) ? null : deleted;
     }
 
-    /** The same for any group. */
+    /** Returns the series that a deletion removed, or null if they cannot be restored. */
     public @Nullable DeletedGroup series(long deletion) {
         DeletedGroup deleted = trash.series().get(deletion);
         return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
     }
 
     /**
-     * Adds a group that is about to be deleted. Earlier deletions make room for it in {@link #shrink}.
+     * Adds a group that is about to be deleted. {@link #shrink} later evicts older deletions to free the space.
      *
-     * @param deletion the sequence number of the command that began the deletion
-     * @return false if the deletion has filled the trash, so that the group does not fit
+     * @param deletion the sequence number of the command that started the deletion
+     * @return false if the group does not fit, because this deletion has filled the trash
      */
     public boolean add(Group group, DeletedGroup.Remains remains, long deletion) {
         DeletedGroup earlier = group(group.key());
         boolean hasLess =
                 !group.wasPushed() && earlier != null && earlier.group().wasPushed();
         if (!format.keepsHistory() || (hasLess && !(group.isExpired() && format.restoresExpiredGroups()))) {
-            return true; // the mere record of a refused push must not replace metrics
+            return true; // a refused push's record must not replace metrics
         }
         // The metrics of an expired group have the same push time, so they move to this deletion.
         Group kept = hasLess ? Objects.requireNonNull(earlier).group() : group;
@@ -96,7 +100,7 @@ public final class TrashDelta {
         return fits;
     }
 
-    /** Adds deleted series, in place of those of the same deletion. Returns false if they do not fit. */
+    /** Adds deleted series, replacing any series stored for the same deletion. Returns false if they do not fit. */
     public boolean addSeries(DeletedGroup series) {
         spendOn(series.group());
         boolean fits = series.bytes() <= roomFor(series.deletion()) + trash.bytesOf(series.deletion());
@@ -106,7 +110,7 @@ public final class TrashDelta {
         return fits;
     }
 
-    /** Returns the deletions of series from one group. */
+    /** Returns the restorable series deletions of one group. */
     public List<DeletedGroup> seriesOf(GroupingKey key) {
         work.spendExcused(trash.series().size(), 0);
         List<DeletedGroup> found = new ArrayList<>();
@@ -118,7 +122,7 @@ public final class TrashDelta {
         return found;
     }
 
-    /** Replaces a deleted group, or the series of a deletion, by a part of them. */
+    /** Replaces a deleted group or a series deletion with the portion that remains in the trash. */
     public void reduce(DeletedGroup rest) {
         spendOn(rest.group());
         trash = trash.series().get(rest.deletion()) == null ? trash.with(rest) : trash.withSeries(rest);
@@ -129,7 +133,10 @@ public final class TrashDelta {
         trash = trash.without(deleted);
     }
 
-    /** A deletion in steps can be overtaken by later ones, which do not make room for it. */
+    /**
+     * Returns the bytes still available to a deletion. Later deletions can overtake a deletion that spans several
+     * entries, and are not evicted for it.
+     */
     private long roomFor(long deletion) {
         if (format.deletesInSteps() && deletion != currentDeletion) {
             currentDeletion = deletion;
@@ -138,14 +145,17 @@ public final class TrashDelta {
         return bytesMax - bytesOfLaterDeletions - trash.bytesOf(deletion);
     }
 
-    /** Drops the oldest groups until the trash has the size of this entry. Only deletions call it, or any entry during a short alarm would empty the trash. */
+    /**
+     * Evicts the oldest groups until the trash fits the log entry's size limit. Only deletions call this; otherwise any
+     * entry during a brief alarm would empty the trash.
+     */
     public void shrink() {
         if (format.keepsHistory()) {
             shrinkTo(bytesMax, EntryWorkMeter.SLICE_STEPS / 2);
         }
     }
 
-    /** Continues a {@link #shrink} that was too much work. */
+    /** Resumes a {@link #shrink} that paused at its work limit. */
     public void continueShrinking() {
         groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWorkMeter.SLICE_STEPS));
     }
@@ -156,7 +166,7 @@ public final class TrashDelta {
         groups.setBacklog(groups.backlog().withTrashBytesGoal(goal));
     }
 
-    /** Drops the groups that have expired, and the oldest ones beyond this size. */
+    /** Evicts expired groups, and the oldest groups while the trash exceeds the target size. */
     void dropOldest(long bytesLeft, long stepsMax) {
         long pauseAt = format.deletesInSteps() ? work.steps() + stepsMax : Long.MAX_VALUE;
         DeletedGroup oldest = trash.oldest();
@@ -167,7 +177,7 @@ public final class TrashDelta {
         }
     }
 
-    /** Counts the work to add a group or to remove it. Its size and its hash need all its families. */
+    /** Charges the work of adding or removing a group. Computing the group's size and hash reads all its families. */
     private void spendOn(Group group) {
         work.spendExcused(
                 GROUP_STEPS + FAMILY_STEPS * group.families().size(),

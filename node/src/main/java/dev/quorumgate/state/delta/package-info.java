@@ -1,6 +1,7 @@
 /**
- * The next view while one log entry is applied, and the checks of a change. It keeps the hash and the indexes right, and knows no executor.
- * Start at {@link dev.quorumgate.state.delta.GroupsDelta}.
+ * The mutable working copy of the state while one log entry is applied, and the limit and consistency checks for each
+ * change. This package maintains the state hash and the indexes, and does not depend on any command executor. Start
+ * with {@link dev.quorumgate.state.delta.GroupsDelta}.
  */
 @NullMarked
 package dev.quorumgate.state.delta;

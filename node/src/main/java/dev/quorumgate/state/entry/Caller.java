@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The client of one command.
+ * The client that issued a command.
  *
- * @param sequence the sequence number of the command
- * @param userNames none for an operator or an anonymous client
+ * @param sequence the command's sequence number
+ * @param userNames the client's user names, or empty for an operator or an anonymous client
  */
 public record Caller(long sequence, Permissions permissions, List<String> userNames, Optional<UUID> idempotencyKey) {
-    /** Returns an operator or the leader, which have all rights. */
+    /** Returns a caller with all permissions, for commands from an operator or the leader. */
     public static Caller operator(long sequence) {
         return new Caller(sequence, Permissions.ALL, List.of(), Optional.empty());
     }

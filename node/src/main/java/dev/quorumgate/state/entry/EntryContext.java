@@ -8,7 +8,10 @@ import dev.quorumgate.state.delta.TrashDelta;
 import dev.quorumgate.state.view.EntryWorkMeter;
 import dev.quorumgate.state.view.StateView;
 
-/** Everything that the commands of one log entry share: its format and time, its work, and the next view while it is being built. For one thread. */
+/**
+ * The state shared by all commands of one log entry: the entry's format, timestamp and work meter, and the working copy
+ * of the next view. Not thread-safe.
+ */
 public final class EntryContext {
     private final long index;
     private final long timeNanos;
@@ -32,7 +35,7 @@ public final class EntryContext {
         return groups.format();
     }
 
-    /** Returns the time of the entry in Unix nanoseconds. It is never before that of an earlier entry. */
+    /** Returns the entry's timestamp in Unix nanoseconds, which never decreases from one entry to the next. */
     public long timeNanos() {
         return timeNanos;
     }
@@ -61,18 +64,18 @@ public final class EntryContext {
         return runs;
     }
 
-    /** See {@link StateView.Position#sequence}. */
+    /** Returns the last assigned sequence number. See {@link StateView.Position#sequence}. */
     public long sequence() {
         return sequence;
     }
 
-    /** Uses up this number of sequence numbers, and returns the last one. */
+    /** Allocates {@code count} sequence numbers, and returns the last. */
     public long advanceSequence(int count) {
         sequence += count;
         return sequence;
     }
 
-    /** Returns the view after the entry. */
+    /** Builds the state view that results from the entry. */
     public StateView finish() {
         return groups.view(index, sequence, timeNanos, history.finish(), format().stored());
     }

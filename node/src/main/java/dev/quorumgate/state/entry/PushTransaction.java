@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one push to a {@link GroupsDelta} and then checks the result, as the Pushgateway checks the scrape that would follow. An inconsistent
- * push is taken back.
+ * Applies one push to a {@link GroupsDelta} and then validates the result, just as the Pushgateway validates the scrape
+ * that would follow. An inconsistent push is rolled back.
  */
 public final class PushTransaction {
 
@@ -26,13 +26,12 @@ public final class PushTransaction {
     private final Command.Push push;
     private final long sequence;
 
-    /** An import keeps its time, so that alerts on old pushes still fire. */
+    /** The push time. An imported group keeps its original time, so that alerts on stale pushes still fire. */
     private final long pushedAtNanos;
 
-    /** Of the last failure in the gateway that the group is imported from; 0 if there was none. */
+    /** The time of an imported group's last failure in the source gateway, or 0 if there was none. */
     private final long failedAtNanos;
 
-    /** @param sequence sequence number of the push */
     public PushTransaction(EntryContext entry, Command.Push push, long sequence) {
         this.entry = entry;
         this.delta = entry.groups();
@@ -44,7 +43,7 @@ public final class PushTransaction {
         this.failedAtNanos = imported == null ? 0 : imported.failedAtNanos();
     }
 
-    /** Applies the push. If it is refused, the delta is the same as before. */
+    /** Applies the push and returns null, or returns the reason for rejecting it and leaves the groups unchanged. */
     public @Nullable Refusal apply() {
         List<GroupFamily> written = new ArrayList<>(push.families().size());
         for (MetricFamily family : push.families()) {
@@ -56,7 +55,7 @@ public final class PushTransaction {
         return apply(written);
     }
 
-    /** Like {@link #apply()}, if the families of the push are already in the form in which they are stored. */
+    /** Applies the push like {@link #apply()}, using families that are already in their stored form. */
     public @Nullable Refusal apply(List<GroupFamily> written) {
         Group old = delta.groupOrEmpty(delta.presentKey(push.key()), sequence);
         int stored = old.families().size();
@@ -91,7 +90,7 @@ public final class PushTransaction {
                 .renewed(delta.rules().renewal());
         if (push.scope() == Command.Scope.GROUP) {
             entry.work().spendExcused(old.families().size() / 2, 0);
-            // Only a PUT records its source, because it is normal that several sources add to one group.
+            // Only a PUT records its source, because several sources may legitimately POST to one group.
             next.sources(old.sources().with(push.source())).hasExports(false);
             delta.write(next.build(), written, replaced(old, written), sequence);
         } else {
@@ -107,13 +106,13 @@ public final class PushTransaction {
         if (push.families().isEmpty() && push.scope() == Command.Scope.NAMED_FAMILIES) {
             return before.pushedNothing(entry.timeNanos());
         }
-        // Without a pace, an older group would look like one that was pushed often before format 9.
+        // Without run intervals, an existing group would look like a group that was pushed repeatedly before format 9.
         return before.isEmpty() && old.since() != sequence
                 ? RunIntervals.of(entry.timeNanos())
                 : before.ran(entry.timeNanos());
     }
 
-    /** Returns the names of the stored families that a PUT lacks, except those of pings. */
+    /** Returns the names of the stored families that are missing from a PUT, except the gauges set by pings. */
     private static List<String> replaced(Group old, List<GroupFamily> written) {
         List<String> others = old.families().namesExcept(written);
         return old.runs().isEmpty()
@@ -121,7 +120,7 @@ public final class PushTransaction {
                 : others.stream().filter(name -> !RunFamilies.has(name)).toList();
     }
 
-    /** Returns the last failure of the group, here or in the gateway that it is imported from. */
+    /** Returns the group's last failure, either in this cluster or in the gateway that the group is imported from. */
     private Group.Failure failure(Group old) {
         return old.failure().timeNanos() >= failedAtNanos
                         || (!entry.format().tracksImports() && delta.group(old.key()) != null)
@@ -129,7 +128,7 @@ public final class PushTransaction {
                 : new Group.Failure(failedAtNanos, "refused by the gateway that it was imported from", push.source());
     }
 
-    /** Returns the names of the stored families that a POST has without metrics. */
+    /** Returns the names of the stored families that a POST includes without any series. */
     private List<String> emptied(GroupFamilies stored) {
         List<String> emptied = new ArrayList<>();
         for (MetricFamily family : push.families()) {

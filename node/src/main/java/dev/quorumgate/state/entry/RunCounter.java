@@ -14,12 +14,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Counts each run once, in the ledger of its job. Once a job pings, only its pings count. Other jobs count their processes, or their judged pushes. */
+/**
+ * Counts each run once in its job's run counters. Once a job has sent a ping, only its pings count. For other jobs,
+ * each OTLP process counts, or each push that a failure condition evaluates.
+ */
 public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos) {
-    /** The first ping of a job ends the run that has pushed within this time. */
+    /** The window before a job's first ping in which a push is attributed to the same run. */
     private static final long FIRST_END_NANOS = Duration.ofMinutes(10).toNanos();
 
-    /** Counts a push that a condition has judged. */
+    /** Counts a push that was evaluated against a failure condition. */
     public void pushed(GroupingKey key, RunHistory runs, boolean hasFailed) {
         // Format 8 counts a failed push in addition to its ping.
         if (delta.format().countsRunsOnce()
@@ -29,7 +32,10 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
         }
     }
 
-    /** Under conditions, the result of a process is known only when it is silent. */
+    /**
+     * Counts the run of an exporting process. If failure conditions apply, the result stays pending until the process
+     * stops exporting.
+     */
     public void exported(GroupingKey key, RunHistory runs, Run run, boolean begins) {
         if (begins
                 ? countsOnlyPings(key, runs)
@@ -52,7 +58,7 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                         || !runs.pings().ended().isEmpty());
     }
 
-    /** Counts a ping that these runs have already. */
+    /** Counts a ping that has already been added to {@code runs}. */
     public void pinged(GroupingKey key, RunHistory runs, Command.Ping ping) {
         history.changeLedger(key.job(), ledger -> switch (ping.signal()) {
             case LOG -> ledger;
@@ -94,7 +100,11 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                 .counting(result(run.isFailure() || hasMetCondition(key, runs, run)), timeNanos);
     }
 
-    /** Without a start, the first run pushes before the job is known to ping. That count is taken back: for Prometheus, a fall to 0 is a restart. */
+    /**
+     * Returns whether the job's first run was counted before its ping arrived. Without a start ping, the run pushes
+     * before the job is known to send pings. The caller reverts that count, and Prometheus treats the drop to 0 as a
+     * counter reset.
+     */
     private boolean hasCountedFirstRun(JobRunCounters ledger, GroupingKey key, RunHistory runs) {
         return !ledger.hasPinged()
                 && runs.pings().ended().size() == 1
@@ -106,7 +116,10 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                 && timeNanos - history.lastRunOf(key.job()) < FIRST_END_NANOS;
     }
 
-    /** Exports usually go to the group of the whole job. Only the start and the host show which of them belong to a run in another group. */
+    /**
+     * Returns whether a push or an export met a failure condition during the run. Exports usually go to the job-level
+     * group, so only the start time and the host link them to a run in another group.
+     */
     private boolean hasMetCondition(GroupingKey key, RunHistory runs, Run end) {
         List<Run> ends = runs.pings().ended();
         long from = end.startNanos() != 0
@@ -130,7 +143,7 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                 .anyMatch(run -> run.timeNanos() >= from && run.isFailure() && run.kind() != Run.Kind.REFUSED);
     }
 
-    /** Returns the id under which the ledger watches a start. */
+    /** Returns the ID under which the run counters track a started run. */
     public static long idOfStart(GroupingKey key, long startNanos, long runId) {
         return Hash64.mix(Hash64.mix(key.hash64(), startNanos), Run.isIdOfRun(runId) ? runId : 0);
     }

@@ -19,7 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Records what pushes say about the runs of their groups: when they came, and whether they were refused or have met a condition for a failure. */
+/**
+ * Updates a group's run history from pushes and exports: when they arrived, and whether they were rejected or met a
+ * failure condition.
+ */
 public final class RunRecorder {
     private static final long SERIES_STEPS = 3;
     private static final long EVICTION_STEPS = 4 * RefusedGroups.ENTRIES_MAX;
@@ -39,9 +42,9 @@ public final class RunRecorder {
     }
 
     /**
-     * Records an accepted push. It must not be an import, which says nothing about when the job runs.
+     * Records an accepted push. Must not be called for an import, which does not indicate when the job runs.
      *
-     * @param key of the group that the push has changed
+     * @param key the key of the group that the push changed
      */
     public void pushed(Command.Push push, GroupingKey key) {
         Group group = Objects.requireNonNull(delta.group(key));
@@ -49,7 +52,7 @@ public final class RunRecorder {
         history.forgetGone(key);
         if (group.pace().emptyPushNanos() != 0) {
             delta.setRuns(group, before);
-            return; // an empty POST is no run
+            return; // an empty POST is not a run
         }
         history.ran(key);
         history.forgetRefusal(key);
@@ -63,11 +66,12 @@ public final class RunRecorder {
     }
 
     /**
-     * Records an export of a process.
+     * Records an OTLP export in the group's run history.
      *
-     * @param begins whether it is the first one of its run
-     * @param isLatest whether it is newer than all others of its run
-     * @param push whether it was partly refused, or ends such a problem; empty if it does neither
+     * @param begins true if this is the run's first export
+     * @param isLatest true if the export is newer than all other exports of its run
+     * @param push {@code REFUSED} if the export was partly rejected, {@code RECOVERED} if it can clear an earlier
+     *     rejection, or empty if neither
      */
     public void exported(GroupingKey key, Run run, boolean begins, boolean isLatest, Optional<Run.Kind> push) {
         history.forgetRefusal(key);
@@ -75,7 +79,7 @@ public final class RunRecorder {
         RunHistory runs = history.runsOf(group);
         history.forgetGone(key);
         counter().exported(key, runs, run, begins);
-        // A function that stays warm flushes once for each call.
+        // A warm serverless function flushes once per invocation.
         if (begins
                 || (isLatest
                         && runs.processes()
@@ -85,7 +89,7 @@ public final class RunRecorder {
             history.ran(key);
             runs = counted(key, runs);
         }
-        // A late export of an old run must not speak for the group.
+        // A delayed export from an old run must not determine the group's state.
         if (isLatest
                 || runs.processes()
                         .find(run.id())
@@ -112,14 +116,20 @@ public final class RunRecorder {
         }
     }
 
-    /** Adds the present time to the runs of a group that is judged by itself. */
+    /**
+     * Returns the run history with the current time added if the group is evaluated individually, or without run times
+     * otherwise.
+     */
     public RunHistory counted(GroupingKey key, RunHistory runs) {
         return delta.rules().document().isJudgedAlone(key, delta.matching())
                 ? runs.counting(TimeUnit.NANOSECONDS.toSeconds(timeNanos))
                 : runs.withoutTimes();
     }
 
-    /** Looks only at the pushed values, because a total would meet its condition for ever. */
+    /**
+     * Evaluates the failure conditions, counts the push, and returns the failure or recovery to record, if any. Only
+     * the pushed values are evaluated, because a total would meet its condition forever.
+     */
     private Optional<Run> verdict(Command.Push push, GroupingKey key, RunHistory runs) {
         Optional<Run> problem = runs.problem();
         boolean isJudged = false;
@@ -159,7 +169,7 @@ public final class RunRecorder {
         if (isJudged && isOver) {
             counter().pushed(key, runs, /* hasFailed= */ false);
         }
-        // The good pushes after a failure show how often the job fails.
+        // Successful pushes after a failure show how often the job fails.
         boolean isNews =
                 problem.isPresent() || (isJudged && runs.pushes().stream().anyMatch(Run::isFailure));
         return isOver && isNews ? Optional.of(Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", "")) : Optional.empty();
@@ -176,7 +186,10 @@ public final class RunRecorder {
         }
     }
 
-    /** In format 8, a group that comes back with a refusal or a warning loses its earlier runs. */
+    /**
+     * Returns a group's run history. In format 8, a group that is recreated by a refused push or a warning loses its
+     * earlier runs.
+     */
     private RunHistory runsOf(Group group) {
         return delta.format().keepsAllGoneGroups() ? history.runsOf(group) : group.runs();
     }

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Computes families from single series. It reads only the series that change, so its work does not grow with the family. */
+/**
+ * Adds increments to stored totals, and resolves which group holds the totals for a grouping key. It reads only the
+ * series that change, so the cost does not grow with the family's size.
+ */
 public final class Totals {
     /** The work to decode one byte of labels. */
     private static final long DECODED_LABEL_BYTES = 4;
@@ -40,8 +43,8 @@ public final class Totals {
     }
 
     /**
-     * Returns the key of the group that has the totals for pushes with this key. A group with {@code instance=""} and its twin without that
-     * label would have the same series, so the one that exists is taken.
+     * Returns the key of the group that holds the totals for pushes to the given key. A key with {@code instance=""}
+     * and the same key without that label would produce the same series, so whichever group exists is used.
      */
     public GroupingKey keyFor(GroupingKey pushed, Aggregation aggregation) {
         GroupingKey key = aggregation.keyOfTotals(pushed);
@@ -52,7 +55,10 @@ public final class Totals {
         return delta.group(twin) == null ? key : twin;
     }
 
-    /** Returns the same key by the present rules; empty if pushes with this key are not added up, or in a format that drops no labels. */
+    /**
+     * Returns the key of the group that holds the totals under the current rules. Returns empty if pushes to the given
+     * key are not aggregated, or the log format cannot drop labels.
+     */
     public Optional<GroupingKey> keyFor(GroupingKey pushed) {
         return !delta.format().addsBySeries() || delta.tooLong(pushed).isPresent()
                 ? Optional.empty()
@@ -60,8 +66,9 @@ public final class Totals {
     }
 
     /**
-     * Returns the key under which these series can be stored, if they are meant for the group with this key. That is the key without the labels
-     * that a series lacks, because the search for duplicates relies on the grouping labels. If the twin of that key exists, it is renamed.
+     * Returns the key under which the given series can be stored: {@code key} without the labels that any series lacks.
+     * The duplicate search requires every series to carry its grouping labels. If a group exists under the resulting
+     * key plus {@code instance=""}, that group is renamed.
      */
     public GroupingKey fitKey(GroupingKey key, List<MetricFamily> families) {
         if (!delta.format().fitsKeysToSeries()) {
@@ -81,12 +88,15 @@ public final class Totals {
         return withoutInstance;
     }
 
-    /** Returns the key with an empty instance, unless it has an instance. */
+    /** Returns the key with {@code instance=""} added, unless it already has an instance label. */
     public static GroupingKey twinOf(GroupingKey key) {
         return GroupingKey.of(TimeFamilies.labels(key));
     }
 
-    /** Returns whether a total can lack this grouping label: it is that of a twin, or format 7 has made it the bound of a bucket. */
+    /**
+     * Returns whether a total's series can lack the grouping label. This applies to {@code instance=""}, and to
+     * {@code le}, which format 7 converted to a bucket bound.
+     */
     public static boolean mayBeLacking(Label label) {
         return label.equals(GroupingKey.NO_INSTANCE) || label.name().equals(BOUND);
     }
@@ -116,7 +126,7 @@ public final class Totals {
                 this::spend);
     }
 
-    /** Returns a family after an increment was added to it. Its changed series count as pushed now. */
+    /** Returns the stored family with the increment added. The TTL of each changed series is renewed. */
     public GroupFamily add(
             @Nullable GroupFamily stored, Increment increment, Increment.Origin origin, Consumer<Warning> warnings)
             throws NotAddableException {
@@ -146,12 +156,15 @@ public final class Totals {
                 .filter(any -> delta.format().mixesBuckets());
     }
 
-    /** Returns series that count as pushed now. */
+    /** Converts a family to a series tree in which each series' TTL starts now. */
     public SeriesTree renewed(MetricFamily family) {
         return SeriesTree.of(family, delta.renewal(), this::spend);
     }
 
-    /** Returns the series of a family. An array is converted, which the limit on the size of a push bounds. */
+    /**
+     * Returns a family's series as a tree. A family stored as an array is converted, at a cost bounded by the push size
+     * limit.
+     */
     public SeriesTree seriesOf(@Nullable GroupFamily family) {
         if (family == null) {
             return SeriesTree.EMPTY;

@@ -1,4 +1,7 @@
-/** What the executors of all commands share while one log entry is applied. Start with {@link dev.quorumgate.state.entry.EntryContext}. */
+/**
+ * The state and helpers that all command executors share while one log entry is applied. Start with
+ * {@link dev.quorumgate.state.entry.EntryContext}.
+ */
 @NullMarked
 package dev.quorumgate.state.entry;
 

@@ -6,18 +6,22 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The values of the series that one condition names, as one run has counted them. Immutable. */
+/** The values that one run has reported for the series that a failure condition refers to. Immutable. */
 record ConditionValues(StreamValues bySeries) {
     static final ConditionValues NONE = new ConditionValues(StreamValues.NONE);
 
-    /** @param grows whether it is a count, which later exports can only raise */
+    /**
+     * The value of one series.
+     *
+     * @param grows true if the value is a count, which later exports can only increase
+     */
     record Value(double value, boolean grows) {
         private static Value decode(byte[] encoded) {
             ByteBuffer in = ByteBuffer.wrap(encoded);
             return new Value(in.getDouble(), in.get() != 0);
         }
 
-        /** All NaNs get the same bits, on any processor. */
+        /** Encodes the value with a canonical NaN, so that all CPUs produce the same bytes. */
         private byte[] encode() {
             return ByteBuffer.allocate(Double.BYTES + 1)
                     .putLong(Double.doubleToLongBits(value))
@@ -38,12 +42,11 @@ record ConditionValues(StreamValues bySeries) {
         return bySeries.size();
     }
 
-    /** Returns the value at a position below {@link #size}. */
     Value at(int position) {
         return Value.decode(bySeries.value(position));
     }
 
-    /** Returns the number for a series; 0 if the run has not sent it. */
+    /** Returns the value of a series, or 0 if the run has not sent that series. */
     double of(long series) {
         byte[] encoded = bySeries.get(series);
         return encoded == null ? 0 : Value.decode(encoded).value();

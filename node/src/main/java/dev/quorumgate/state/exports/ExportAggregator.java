@@ -7,17 +7,25 @@ import dev.quorumgate.state.view.GroupFamily;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the totals for the points of one export, by the rules of a log format. The {@link ExportExecutor} stores them. */
+/**
+ * Computes the new totals for one OTLP export, as a particular log format defines them. {@link ExportExecutor} stores
+ * the totals.
+ */
 interface ExportAggregator {
-    /** Returns a family after the points of a slice were added. It may have no series. */
+    /** Returns the stored family with the slice's data points added. The result may have no series. */
     GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException;
 
-    /** Returns the points whose loss is a failure of the job, beside those that the stored data or a limit has refused. */
+    /**
+     * Returns the dropped data points that count as a job failure.
+     *
+     * @param refused the points rejected because of a limit or a conflict with stored data
+     * @param lost the rejected points, plus those skipped because their sender may have been evicted
+     */
     RefusedPoints failing(RefusedPoints refused, RefusedPoints lost);
 
-    /** Records the run of the export, after some points were stored. */
+    /** Records the export's run. Called only if some data points were stored. */
     void finish(boolean hasFailed);
 
-    /** Returns the warnings that the proposer does not know. */
+    /** Returns the warnings raised while applying the export, which the receiving node does not know about. */
     List<Warning> warnings();
 }

@@ -29,9 +29,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the points of an export to their totals. If they are refused together, it splits them until it has stored all that it can. For one use. */
+/**
+ * Adds the data points of an OTLP export to their totals. If the points are rejected as a whole, they are split
+ * recursively so that as many as possible are stored. Single-use.
+ */
 public final class ExportExecutor {
-    /** After this much work, the points of a metric are no longer halved in search of a bad one. This belongs to the format of the log. */
+    /**
+     * The number of work units after which a metric's points are no longer bisected to isolate an invalid point. Part
+     * of the log format.
+     */
     private static final long SEARCH_STEPS_MAX = EntryWorkMeter.COMMAND_STEPS / 2;
 
     private static final String FORGOTTEN =
@@ -93,7 +99,7 @@ public final class ExportExecutor {
         families.forEach(family -> entry.work().allowFor(family, true));
         List<Command.Points> metrics = new ArrayList<>(export.metrics());
         if (entry.format().sortsExports()) {
-            // All parts have one sequence number, so of two colliding names the lower one is exposed.
+            // All slices share one sequence number, so of two clashing names, the one that sorts first is exposed.
             metrics.sort(Comparator.comparing(metric -> metric.family().name(), CodePointOrder.INSTANCE));
         }
         store(metrics.stream().map(ExportSlice::of).toList());
@@ -125,7 +131,10 @@ public final class ExportExecutor {
         }
     }
 
-    /** A limit must not stop the series that exist, and one bad series must not stop the others of its metric. */
+    /**
+     * Splits a rejected slice and retries each half, so that a limit does not block existing series, and one invalid
+     * series does not block the rest of its metric.
+     */
     private void storeInParts(ExportSlice slice, Refusal refusal) {
         List<Integer> all = slice.positions();
         List<List<Integer>> parts = List.of();
@@ -158,7 +167,10 @@ public final class ExportExecutor {
         return parts;
     }
 
-    /** Stores all of these points, or none. Two metrics of an export can have the same name. */
+    /**
+     * Stores all slices atomically, and returns null or the reason for rejecting them. Two metrics in an export can
+     * have the same name.
+     */
     private @Nullable Refusal attempt(List<ExportSlice> slices) {
         SortedMap<String, GroupFamily> written = new TreeMap<>(CodePointOrder.INSTANCE);
         try {

@@ -14,10 +14,10 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Some points of one metric of an export.
+ * A subset of the data points of one metric in an OTLP export.
  *
- * @param starts where each point of that metric begins
- * @param positions in that metric, in ascending order
+ * @param starts the byte offset of each of the metric's points
+ * @param positions the indexes of the selected points, in ascending order
  */
 record ExportSlice(Command.Points metric, List<Integer> starts, List<Integer> positions) {
     static ExportSlice of(Command.Points metric) {
@@ -34,7 +34,7 @@ record ExportSlice(Command.Points metric, List<Integer> starts, List<Integer> po
                 family(), positions.stream().map(metric.places()::get).toList());
     }
 
-    /** Returns the points with their values as they were sent. */
+    /** Returns the selected data points as a family, with their values as sent. */
     MetricFamily family() {
         if (positions.size() == starts.size()) {
             return metric.family();
@@ -48,7 +48,10 @@ record ExportSlice(Command.Points metric, List<Integer> starts, List<Integer> po
         return some.build(metric.family().metadata());
     }
 
-    /** Returns these values of the metric with the labels of their totals. The mode is that of format 7, in which no rule makes a level add up. */
+    /**
+     * Converts the values to an increment with the labels of their totals. The gauge mode follows format 7, in which no
+     * rule can sum a last-value metric.
+     */
     Increment increment(MetricFamily values, Aggregation aggregation, LongConsumer work) {
         GaugeMode byRule = Increments.modeOf(values, aggregation, work);
         GaugeMode mode =

@@ -7,9 +7,15 @@ import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.senders.Senders;
 import java.util.Optional;
 
-/** Says how exports have made the gauges of a view, which their stored series do not show. */
+/**
+ * Looks up how OTLP exports produced a stored gauge: by adding deltas, or by summing the last values of several
+ * processes. The stored series do not show this.
+ */
 public record ExportedGauges(Senders senders) {
-    /** Returns how an earlier value of a stored gauge combines with the present one. Deltas are added, and a sum of levels is complete already. */
+    /**
+     * Returns the mode for merging a restored gauge value into the current value. Totals of deltas are added, whereas a
+     * sum of last values is already complete.
+     */
     public GaugeMode modeOf(GroupingKey key, MetricFamily present, GaugeMode byRule) {
         if (isAdded(key, present.name())) {
             return GaugeMode.SUM;
@@ -22,12 +28,15 @@ public record ExportedGauges(Senders senders) {
         return isSumOfLevels ? GaugeMode.LAST : byRule;
     }
 
-    /** Returns whether the last export of a gauge has added deltas to it. */
+    /** Returns whether the last export of a gauge added deltas to it. */
     public boolean isAdded(GroupingKey key, String name) {
         return ProcessTables.gaugeWriteIn(senders, key, name).equals(Optional.of(GaugeWrite.ADDED));
     }
 
-    /** Returns whether the current series of a cursor is a sum of levels with a part whose process may be silent. */
+    /**
+     * Returns whether the cursor's series is a gauge sum with a stale contribution, whose process may have stopped
+     * exporting.
+     */
     public boolean needsRecount(String name, MetricCursor series, long nowNanos) {
         return ProcessTables.partsIn(senders, name, series.labels())
                 .filter(parts -> GaugeSums.recent(parts, nowNanos).count() < parts.size())

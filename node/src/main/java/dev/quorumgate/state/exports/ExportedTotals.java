@@ -17,9 +17,15 @@ import dev.quorumgate.state.view.GroupFamily;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the values of an export to the stored series of their metric, with the type that its name has in other groups. */
+/**
+ * Adds exported values to a metric's stored series, converting between summary and histogram if the name is already
+ * stored with the other type.
+ */
 record ExportedTotals(EntryContext entry, Aggregation aggregation, Consumer<Warning> warnings) {
-    /** A summary and a histogram can share a name. The later one takes the type of the other, unless it can give that one buckets. */
+    /**
+     * Adds values whose name may be used by both a summary and a histogram. The values are converted to the stored
+     * type, unless they have buckets and only this group stores the summary, which then becomes a histogram.
+     */
     GroupFamily addUnderSharedName(
             @Nullable GroupFamily stored, MetricFamily values, GaugeMode mode, Increment.Origin origin)
             throws NotAddableException {
@@ -50,7 +56,7 @@ record ExportedTotals(EntryContext entry, Aggregation aggregation, Consumer<Warn
         return entry.totals().add(stored, increment(values, mode), origin, warnings);
     }
 
-    /** Returns the stored series to which these points belong. */
+    /** Returns the stored series to which the given data points belong. */
     SeriesTree storedAmong(@Nullable GroupFamily stored, MetricFamily sent) {
         return entry.totals()
                 .seriesOf(stored)

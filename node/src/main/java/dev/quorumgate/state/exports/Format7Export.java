@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Adds an export as log format 7 does, which knows no processes: each export is a run. For one use. */
+/**
+ * Aggregates an OTLP export as in log format 7, which does not track processes and treats each export as a run.
+ * Single-use.
+ */
 final class Format7Export implements ExportAggregator {
     private final EntryContext entry;
     private final Totals totals;
@@ -33,7 +36,7 @@ final class Format7Export implements ExportAggregator {
     private final GroupingKey key;
     private final Aggregation aggregation;
 
-    /** @param key that of the group with the totals */
+    /** Creates an aggregator for the totals in the group {@code key}. */
     Format7Export(
             EntryContext entry, Command.Export export, SendersDelta senders, GroupingKey key, Aggregation aggregation) {
         this.entry = entry;
@@ -73,7 +76,7 @@ final class Format7Export implements ExportAggregator {
         return deltas.build(family.metadata());
     }
 
-    /** Returns what a cumulative value adds to its total. For a repeated or a late one, that is a value of zero. */
+    /** Returns the amount that a cumulative value adds to its total, which is zero for a retried or delayed point. */
     private byte[] delta(StreamIds stream, byte[] fields) throws NotAddableException {
         Metric earlier = senders.latest(stream, fields.length);
         Metric value = CumulativeToDelta.decode(fields);
@@ -86,7 +89,7 @@ final class Format7Export implements ExportAggregator {
                 : CumulativeToDelta.between(earlier, value).toByteArray();
     }
 
-    /** Invalid and forgotten points fail the job too. */
+    /** Returns all dropped points: in format 7, invalid points and points from evicted senders also fail the job. */
     @Override
     public RefusedPoints failing(RefusedPoints refused, RefusedPoints lost) {
         return export.refused().plus(lost);
@@ -104,7 +107,10 @@ final class Format7Export implements ExportAggregator {
         }
     }
 
-    /** The failure of the group has the reason, whose text must stay out of the state hash. */
+    /**
+     * Records a refused run without its reason. The message must stay out of the state hash, so only the group's
+     * failure holds it.
+     */
     private void recordRefusal() {
         entry.history().ran(key);
         entry.history().forgetRefusal(key);

@@ -6,10 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one series of one process contributes to a sum of levels.
+ * The value that one series of one process contributes to a gauge that is summed across processes.
  *
- * @param timeNanos the time of a log entry with an export of its process
- * @param run see {@link GaugeRun.Owner#run}; 0 if only its own series renews the part
+ * @param timeNanos the timestamp of a log entry with an export from the process
+ * @param run the {@link GaugeRun.Owner#run} whose exports renew the contribution, or 0 if only resending the series
+ *     renews it
  */
 record GaugeContribution(long id, long timeNanos, double level, long run) {
     static final int BYTES = 2 * Long.BYTES + Double.BYTES;

@@ -6,24 +6,28 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * The run to which the gauges of a resource belong. A {@link ProcessMatch} is not enough: it finds a process by the starts of its sums, and a part
- * of an export may have other sums, or none. Times are Unix nanoseconds by the clock of the sender. The constants belong to the format of the log.
+ * The run to which an OTLP resource's gauges belong. A {@link ProcessMatch} is not enough: it identifies a process by
+ * the start times of its sum metrics, and each chunk of a split export may have different sums, or none. Times are Unix
+ * nanoseconds on the sender's clock. The constants are part of the log format.
  *
- * @param previousNanos the time of the export that arrived last, which need not be the latest
- * @param owner the process of that export
- * @param isCumulative whether the run has sent a cumulative point
- * @param hasTimes whether the owner was identified by its times
+ * @param previousNanos the timestamp of the export that arrived last, which need not be the newest
+ * @param owner the process to which the last export's gauges were attributed
+ * @param isCumulative true if the run has sent a cumulative point
+ * @param hasTimes true if the owner was identified by its timestamps
  */
 record GaugeRun(
         long startNanos, long lastNanos, long previousNanos, Owner owner, boolean isCumulative, boolean hasTimes) {
     private static final long SILENCE_NANOS = Duration.ofSeconds(150).toNanos();
 
-    /** The same host and process id rarely come back, except in containers. */
+    /**
+     * The inactivity that ends a run with a process ID. The same host and process ID rarely recur, except in
+     * containers.
+     */
     private static final long SILENCE_NANOS_WITH_PID = Duration.ofMinutes(30).toNanos();
 
     private static final long MILLISECOND = 1_000_000;
 
-    /** See {@link KnownProcess} for the fields. */
+    /** The process and run to which gauge values are attributed. See {@link KnownProcess} for the two IDs. */
     record Owner(long id, long run) {
         static Owner of(ProcessMatch match) {
             return new Owner(match.process().id(), match.process().run());
@@ -42,16 +46,16 @@ record GaugeRun(
                 sent.keys().byTime() != 0);
     }
 
-    /** Returns this run with a further export of its resource, or the next run. */
+    /** Returns this run updated with another export from its resource, or a new run if the export starts one. */
     GaugeRun after(ProcessMatch match, boolean hasLevels) {
         ExportingProcess sent = match.sent();
         if (match.beginsRun() && endsBefore(sent)) {
             return begunBy(match);
         }
         if (sent.keys().byTime() == 0 && !match.isLatest()) {
-            return this; // a retry must not separate the parts of another export
+            return this; // a retry must not separate another export's chunks
         }
-        // The starts of other metrics must not give the gauges of a named sender a second part in their sums.
+        // The start times of other metrics must not make a named sender contribute twice to its gauge sums.
         boolean keepsOwner = hasSameOwner(match) || (sent.name() != 0 && !hasLevels);
         return new GaugeRun(
                 startNanos,
@@ -65,8 +69,8 @@ record GaugeRun(
     private boolean endsBefore(ExportingProcess sent) {
         long pause = sent.startNanos() - lastNanos;
         if (isCumulative && sent.has(Trait.CUMULATIVE)) {
-            // A process repeats its cumulative points, so only a part of an export that has overtaken the others can
-            // start anew.
+            // A process resends its cumulative points, so within a run, only a chunk that overtook the rest of its
+            // export can have a new start time.
             return pause > (sent.has(Trait.UNIQUE) && sent.has(Trait.CERTAIN) ? SILENCE_NANOS : 0);
         }
         return sent.has(Trait.UNIQUE)
@@ -74,7 +78,10 @@ record GaugeRun(
                 : pause > SILENCE_NANOS;
     }
 
-    /** Concurrent processes can share a resource, and each needs its own part in a sum. */
+    /**
+     * Returns whether the export is from the process that owns this run. Concurrent processes can share a resource, and
+     * each needs its own contribution to a gauge sum.
+     */
     private boolean hasSameOwner(ProcessMatch match) {
         ExportingProcess sent = match.sent();
         boolean lacksTimes = sent.keys().byTime() == 0;

@@ -13,9 +13,12 @@ import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.TreeMap;
 
-/** Takes the parts of silent processes out of sums of levels. That is no push, so no time of the group or of its series changes. */
+/**
+ * Removes the contributions of inactive processes from gauges that are summed across processes. This is not a push, so
+ * the timestamps of the group and its series do not change.
+ */
 public record GaugeSumRecount(EntryContext entry, GroupingKey key) {
-    /** Returns a family with those of the chosen series computed anew that need it. */
+    /** Returns the stored family after recomputing each selected series that has a stale contribution. */
     public GroupFamily of(GroupFamily stored, MetricFamily chosen) {
         Totals totals = entry.totals();
         SendersDelta senders = new SendersDelta(entry.history(), entry.work(), key.job(), entry.timeNanos());

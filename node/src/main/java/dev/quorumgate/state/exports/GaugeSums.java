@@ -22,16 +22,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Adds up the last levels of the processes that have exported recently. Each sum is computed anew from its parts, so that a deletion or a forgotten
- * part leaves no lasting error. The constants belong to the format of the log.
+ * Sums the last gauge values of the processes that have exported recently. Each sum is recomputed from its
+ * contributions, so a deletion or an evicted contribution causes no lasting error. The constants are part of the log
+ * format.
  */
 record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consumer<Warning> warnings) {
-    /** Prometheus too drops the series of a process after this time. */
+    /** The age at which a contribution becomes stale. Prometheus drops a process's series after the same time. */
     private static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
 
     private static final int PARTS_MAX = 10_000;
 
-    /** Returns the sums to which these levels of a process belong, with the labels of their totals. */
+    /**
+     * Updates the sums to which a process's gauge points contribute, and returns them with the labels of their totals.
+     */
     MetricFamily of(
             GaugeRun.Owner owner, Predicate<DataPointKey> isRepeated, KeyedPoints points, Aggregation aggregation) {
         String name = points.family().name();
@@ -57,12 +60,15 @@ record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consu
         return sums.build(points.family().metadata());
     }
 
-    /** Replaces these parts of a sum, drops the old ones, and returns its value. A level of zero needs no part. */
+    /**
+     * Stores the given contributions to one sum, drops stale contributions, and returns the encoded sum. Zero values
+     * are not stored.
+     */
     byte[] sum(String name, List<Label> labels, SortedMap<Long, GaugeContribution> levels) {
         List<GaugeContribution> parts = new ArrayList<>(levels.values());
         parts.removeIf(part -> part.level() == 0 || !Double.isFinite(part.level()));
         List<GaugeContribution> earlier = tables.parts(name, labels);
-        // The current mode decides, so a change of the rule also affects the parts that are already stored.
+        // The current mode decides, so a rule change also affects the contributions that are already stored.
         if (mode != GaugeMode.SUM_RECENT) {
             earlier.replaceAll(this::renewed);
         }
@@ -83,7 +89,10 @@ record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consu
         return value.build().toByteArray();
     }
 
-    /** An export renews only its run, however many parts that has. A part catches up when it is about to be dropped. */
+    /**
+     * Renews a stale contribution from its run's last export time. This is done lazily, so that an export only needs to
+     * renew its run, however many contributions the run has.
+     */
     private GaugeContribution renewed(GaugeContribution part) {
         if (part.run() == 0 || isRecent(part, entry.timeNanos())) {
             return part;

@@ -3,16 +3,17 @@ package dev.quorumgate.state.exports;
 import java.nio.ByteBuffer;
 
 /**
- * The export that has last written a gauge whose mode removes series, or one of the two constants.
+ * Identifies the last export that wrote a gauge whose mode removes series. Two sentinel values mark gauges that are, or
+ * were, totals of deltas.
  *
- * @param run see {@link KnownProcess#run}; for the mode {@code last_run}, {@link GaugeRun#startNanos}
- * @param timeNanos that of the export, which all its parts have
+ * @param run the {@link KnownProcess#run}, or {@link GaugeRun#startNanos} in the {@code last_run} mode
+ * @param timeNanos the export's timestamp, which all its chunks share
  */
 record GaugeWrite(long run, long timeNanos) {
-    /** The gauge is the total of deltas. No run has this number. */
+    /** Marks a gauge that is a total of deltas. No run has the ID 0. */
     static final GaugeWrite ADDED = new GaugeWrite(0, 0);
 
-    /** The gauge was the total of deltas, and is a level now. */
+    /** Marks a gauge that was a total of deltas, and is now a last-value metric. */
     static final GaugeWrite SET = new GaugeWrite(0, 1);
 
     static GaugeWrite decode(byte[] encoded) {

@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the levels of one export: its gauges, and the metrics that a rule names as such.
+ * Writes the last-value metrics of one OTLP export: its gauges, and the metrics that a rule lists under {@code levels}.
  *
- * @param key that of the group with the totals
+ * @param key the key of the group that holds the totals
  */
 record GaugeWriter(
         EntryContext entry,
@@ -33,10 +33,10 @@ record GaugeWriter(
         RunValues values,
         ExportedTotals totals) {
 
-    /** The work to find how a gauge was last written. This belongs to the format of the log. */
+    /** The work units for looking up how a gauge was last written. Part of the log format. */
     private static final long LOOK_UP_STEPS = 5;
 
-    /** Returns a family after these points were written. It may have no series. */
+    /** Returns the stored family updated with the given data points. The result may have no series. */
     GroupFamily write(@Nullable GroupFamily stored, KeyedPoints sent, Temporality temporality)
             throws NotAddableException {
         if (entry.format().mergesOnUndo()) {
@@ -48,7 +48,7 @@ record GaugeWriter(
         }
         if (temporality == Temporality.DELTA) {
             KeyedPoints whole = new KeyedPoints(ProcessPoints.withSums(sent.family()), sent.places());
-            // An export has only the series that have changed, so it cannot replace the others.
+            // A delta export contains only the series that changed, so it cannot replace the others.
             return write(stored, points.summed(whole, entry.totals()::spend), Optional.empty());
         }
         KeyedPoints latest = points.latestLevels(sent, false);
@@ -62,9 +62,9 @@ record GaugeWriter(
     }
 
     /**
-     * All points of a metric that has every series in each export.
+     * All data points of a metric whose exports always contain every series.
      *
-     * @param isNew false for a retry
+     * @param isNew false if the export is a retry
      */
     private record Whole(KeyedPoints points, boolean isNew) {}
 
@@ -100,12 +100,15 @@ record GaugeWriter(
             return stored;
         }
         writes.put(family.name(), own);
-        // A metric can come in several commands, and two instruments can have one name. Only the first of them removes
+        // A metric can span several commands, and two instruments can share a name. Only the first write removes
         // series.
         return set(stored, family, last.equals(Optional.of(own)) ? GaugeMode.LAST : GaugeMode.REPLACE);
     }
 
-    /** The first write of a run removes the other series, unless they were written since its start, as by a parallel worker. */
+    /**
+     * Writes a gauge in the {@code last_run} mode. A run's first write removes the other series, unless the gauge was
+     * written after the run started, for example by a parallel worker.
+     */
     private GroupFamily ofLastRun(@Nullable GroupFamily stored, MetricFamily family, boolean isNew)
             throws NotAddableException {
         ProcessTables.Table<String, GaugeWrite> writes = tables.gaugeWrites(key);
@@ -136,7 +139,10 @@ record GaugeWriter(
         return totals.add(stored, sums, GaugeMode.LAST, Increment.Origin.LEVEL);
     }
 
-    /** A point without a value ends its series. */
+    /**
+     * Stores the data points using the given mode. In the {@code last} mode, a point without a value removes its
+     * series.
+     */
     private GroupFamily set(@Nullable GroupFamily stored, MetricFamily family, GaugeMode mode)
             throws NotAddableException {
         MetricFamily.Builder present = new MetricFamily.Builder();
@@ -155,7 +161,8 @@ record GaugeWriter(
         if (!family.type().hasSumAndCount()) {
             return totals.add(rest, levels, mode, Increment.Origin.LEVEL);
         }
-        // During an upgrade, a newer node can call a summary a level, which format 8 then adds up.
+        // During an upgrade, a newer node can classify a summary as a last-value metric, but format 8 still aggregates
+        // it.
         return entry.format().hasLevelsOfAnyType()
                 ? totals.addUnderSharedName(rest, ProcessPoints.withSums(levels), mode, Increment.Origin.LEVEL)
                 : totals.add(rest, levels, mode, Increment.Origin.EXPORT);

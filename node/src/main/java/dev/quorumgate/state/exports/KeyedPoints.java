@@ -4,5 +4,5 @@ import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import java.util.List;
 
-/** Some points of a metric, with one place for each. */
+/** Data points of one metric, with one {@link DataPointKey} per point, in the same order. */
 record KeyedPoints(MetricFamily family, List<DataPointKey> places) {}

@@ -4,7 +4,10 @@ import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.Hash64;
 import java.nio.ByteBuffer;
 
-/** The latest point that a process has sent for a level. Its time is by the clock of the sender, in Unix nanoseconds. */
+/**
+ * The latest data point that a process sent for a series of a last-value metric. The time is in Unix nanoseconds on the
+ * sender's clock.
+ */
 record LastGaugePoint(long timeNanos, int valueHash) {
     static LastGaugePoint of(DataPointKey place, byte[] value) {
         return new LastGaugePoint(place.timeNanos(), (int) Hash64.of(value));

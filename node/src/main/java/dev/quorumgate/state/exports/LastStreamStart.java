@@ -6,12 +6,21 @@ import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** The times of the point with which a resource has last begun a stream of one series, in Unix nanoseconds by its own clock. */
+/**
+ * The timestamps of the data point with which an OTLP resource last started a new stream for a series, in Unix
+ * nanoseconds on the sender's clock.
+ */
 record LastStreamStart(long resource, long startNanos, long timeNanos) {
-    /** Some senders begin an interval a moment after the end of the previous one. This belongs to the format of the log. */
+    /**
+     * The largest gap between adjacent intervals: some senders start an interval slightly after the previous one ends.
+     * Part of the log format.
+     */
     private static final long ADJACENT_NANOS = Duration.ofMillis(1).toNanos();
 
-    /** Returns whether a new stream of the series is probably the same count with another start, and not that of another run. */
+    /**
+     * Returns whether a new stream is probably the same counter with a shifted start time, rather than another run's
+     * counter.
+     */
     boolean hasMovedTo(DataPointKey next, ExportingProcess sent) {
         long gap = next.startNanos() - timeNanos;
         boolean isSameProcess = sent.has(Trait.UNIQUE) && (sent.has(Trait.CERTAIN) || gap < 0);

@@ -28,7 +28,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the totals for the points of a known process, and records its run. The {@link ExportExecutor} stores them. For one use. */
+/**
+ * Computes the new totals for an OTLP export that is attributed to a process, and records that process's run.
+ * {@link ExportExecutor} stores the totals. Single-use.
+ */
 final class ProcessExport implements ExportAggregator {
     private final EntryContext entry;
     private final ExportedTotals totals;
@@ -43,7 +46,7 @@ final class ProcessExport implements ExportAggregator {
     private final RunValues values;
     private final GaugeWriter levels;
 
-    /** @param key that of the group with the totals */
+    /** Creates an aggregator for the totals in the group {@code key}. */
     ProcessExport(
             EntryContext entry,
             Caller caller,
@@ -67,7 +70,7 @@ final class ProcessExport implements ExportAggregator {
         if (entry.format().gaugesFollowProcesses() && aggregation.followsProcesses()) {
             boolean hasLevels = export.metrics().stream().anyMatch(each -> each.temporality() == Temporality.CURRENT);
             run = tables.advanceGaugeRun(key, match, hasLevels);
-            senders.endAttempt(true); // a refused metric must not take that back
+            senders.endAttempt(true); // a rejected metric must not roll this back
         }
         this.levels = new GaugeWriter(entry, key, tables, match, run, points, values, totals);
     }
@@ -119,8 +122,8 @@ final class ProcessExport implements ExportAggregator {
         if (!entry.format().hasLevelsOfAnyType()) {
             return family.type() == MetricType.COUNTER && temporality == Temporality.CUMULATIVE;
         }
-        // The deltas of a run that began before the metric became a level are only in its total, so that run goes on
-        // adding.
+        // If a run started before the metric became a last-value metric, its earlier deltas exist only in the total, so
+        // that run keeps adding.
         return temporality == Temporality.CUMULATIVE
                 || match.beginsRun()
                 || export.isContinuation()
@@ -128,7 +131,7 @@ final class ProcessExport implements ExportAggregator {
                 || !RestoredTotalsMerger.hasCreationTime(stored.family());
     }
 
-    /** Also records the process and the warnings. */
+    /** Records the export's run, process and warnings. */
     @Override
     public void finish(boolean isRefused) {
         entry.groups().markExported(Objects.requireNonNull(entry.groups().group(key)));
@@ -161,7 +164,10 @@ final class ProcessExport implements ExportAggregator {
         senders.store(export.id(), export.senderBytesMax());
     }
 
-    /** Equal deltas without an id may be those of two processes, or a retry. They count twice. */
+    /**
+     * Records the export's content hash, and returns whether it was seen before. Identical deltas without an ID may be
+     * a retry or come from two processes, and are counted twice.
+     */
     private boolean mayBeARetry() {
         return entry.format().comparesExports()
                 && match.sent().content() != 0

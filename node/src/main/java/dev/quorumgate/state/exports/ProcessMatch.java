@@ -6,14 +6,16 @@ import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.state.senders.KnownProcess;
 import java.util.Optional;
 
-/** The process that an export is from, as {@link ProcessSearch} has found it. */
+/**
+ * The result of a {@link ProcessSearch}: the process that sent an OTLP export, and whether the export starts a new run.
+ */
 sealed interface ProcessMatch {
-    /** Returns the process as it is after the export. */
+    /** Returns the process's state after the export. */
     KnownProcess process();
 
     ProcessSlots slots();
 
-    /** Returns the state of the process, or of an earlier one with its name, before the export. */
+    /** Returns the state before the export of this process, or of an earlier process with the same name. */
     Optional<KnownProcess> earlier();
 
     /** The export continues the run of a known process. */
@@ -24,7 +26,7 @@ sealed interface ProcessMatch {
         }
     }
 
-    /** The export has the name of a known process, and begins another run. */
+    /** The export has the name of a known process, but starts a new run. */
     record NextRun(ProcessSlots slots, KnownProcess namesake, KnownProcess process) implements ProcessMatch {
         @Override
         public Optional<KnownProcess> earlier() {
@@ -32,7 +34,7 @@ sealed interface ProcessMatch {
         }
     }
 
-    /** Neither the times nor the name of the export are those of a known process. */
+    /** The export matches no known process, either by timestamps or by name. */
     record NewProcess(ProcessSlots slots, KnownProcess process) implements ProcessMatch {
         @Override
         public Optional<KnownProcess> earlier() {
@@ -48,12 +50,15 @@ sealed interface ProcessMatch {
         return earlier().isEmpty() || this instanceof NextRun;
     }
 
-    /** Returns whether the export is newer than all others of its run. */
+    /** Returns whether the export is newer than all other exports of its run. */
     default boolean isLatest() {
         return beginsRun() || sent().timeNanos() > earlier().orElseThrow().timeNanos();
     }
 
-    /** Returns whether a point is known to be later than the remembered value of its stream. A large export has parts with one time. */
+    /**
+     * Returns whether a data point is known to be newer than its stream's stored value. All chunks of a large export
+     * share one timestamp.
+     */
     default boolean follows(DataPointKey place) {
         return earlier()
                 .filter(last -> place.timeNanos() > last.timeNanos()
@@ -61,7 +66,10 @@ sealed interface ProcessMatch {
                 .isPresent();
     }
 
-    /** Returns whether a new process is perhaps a known one with other attributes, because it has the exact start of one and comes later. */
+    /**
+     * Returns whether an apparently new process may be a known process with changed attributes: it has exactly the same
+     * start time, but a different export time.
+     */
     default boolean isInDoubt() {
         KnownProcess other = slots().byTime().other();
         return beginsRun()
@@ -72,13 +80,13 @@ sealed interface ProcessMatch {
                 && other.timeNanos() != sent().timeNanos();
     }
 
-    /** Returns whether the export names the process id of the first known process with its start as that of its parent. */
+    /** Returns whether the export's parent process ID identifies the first known process with the same start time. */
     default boolean namesItsParent() {
         KnownProcess other = slots().byTime().other();
         return other != null && sent().parent() != 0 && other.attributes().contains(sent().parent());
     }
 
-    /** Returns whether the run has sent a later export before. */
+    /** Returns whether a newer export of the same run has already arrived. */
     default boolean isLate() {
         return !beginsRun() && sent().timeNanos() < earlier().orElseThrow().timeNanos();
     }

@@ -23,10 +23,13 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the points of an export with the earlier ones of their process. Each method takes one place for each point. For one use. */
+/**
+ * Compares an OTLP export's data points with earlier points from the same process, to convert cumulative values to
+ * deltas and to drop outdated gauge values. Single-use.
+ */
 final class ProcessPoints {
 
-    /** A point from a clock that is further ahead does not hold later ones back. */
+    /** The tolerated clock skew. A data point dated further in the future does not block later points. */
     static final long AHEAD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
     private static final long MILLISECOND = 1_000_000;
@@ -39,7 +42,10 @@ final class ProcessPoints {
     private final long nowNanos;
     private final Consumer<Warning> warnings;
 
-    /** The new stream with the latest start, and the name of its metric. It stands for all in the search for a moving start. */
+    /**
+     * The new stream with the latest start time. It represents all of the export's streams in the check for a shifting
+     * start time.
+     */
     private @Nullable DataPointKey newest;
 
     private String nameOfNewest = "";
@@ -59,7 +65,7 @@ final class ProcessPoints {
         this.warnings = warnings;
     }
 
-    /** Gives the histograms and summaries that lack a sum one of zero. */
+    /** Returns the family with a sum of zero in each histogram or summary that has no sum. */
     static MetricFamily withSums(MetricFamily family) {
         if (!family.type().hasSumAndCount()) {
             return family;
@@ -74,7 +80,7 @@ final class ProcessPoints {
         return whole.build(family.metadata());
     }
 
-    /** Returns what cumulative values add. For a repeated or a late one, that is zero. */
+    /** Converts cumulative data points to deltas. The delta of a retried or delayed point is zero. */
     MetricFamily deltas(KeyedPoints points) throws NotAddableException {
         MetricFamily.Builder deltas = new MetricFamily.Builder();
         MetricCursor point = points.family().cursor();
@@ -114,12 +120,12 @@ final class ProcessPoints {
                 && !process.isNamed()
                 && place.startNanos() != 0
                 && place.startNanos() % MILLISECOND == 0) {
-            warn.accept(Warning.Kind.AMBIGUOUS); // another process has begun this series in the same millisecond
+            warn.accept(Warning.Kind.AMBIGUOUS); // another process started this series in the same millisecond
         }
         if (CumulativeToDelta.isAhead(value, earlier)) {
             senders.remember(stream, value);
         } else if (CumulativeToDelta.isAhead(earlier, value) && match.follows(place)) {
-            if (place.startNanos() == 0) { // then only a fall shows a restart
+            if (place.startNanos() == 0) { // without a start time, only a decrease reveals a restart
                 senders.remember(stream, value);
                 return value;
             }
@@ -128,14 +134,20 @@ final class ProcessPoints {
         return difference(earlier, value, warn);
     }
 
-    /** Points have no order of their own, and the next export must choose the same series. */
+    /**
+     * Returns whether the first stream started later. The series ID breaks ties, because points are unordered and the
+     * next export must select the same series.
+     */
     private static boolean isNewer(DataPointKey place, DataPointKey other) {
         return place.startNanos() != other.startNanos()
                 ? place.startNanos() > other.startNanos()
                 : place.series() < other.series();
     }
 
-    /** Warns if the export has begun a series again that the previous one has begun too. */
+    /**
+     * Warns if the export restarts a series that the previous export also started, which indicates a shifting start
+     * time.
+     */
     void checkStart(String job) {
         DataPointKey place = newest;
         if (place == null) {
@@ -151,14 +163,19 @@ final class ProcessPoints {
         starts.put(sent.resource(), new LastStreamStart(sent.resource(), place.startNanos(), place.timeNanos()));
     }
 
-    /** A stream may be remembered from before its process was, as in format 7. */
+    /**
+     * Returns the IDs under which a point's stream is stored. The stream may have been stored before its process was
+     * tracked, as in format 7.
+     */
     private StreamIds streamOf(DataPointKey place) {
         StreamIds sent = match.sent().streamOf(place);
         StreamIds own = StreamIds.of(process.resource(), process.isNamed(), place);
         return own.equals(sent) || tables.hasValue(own) || !tables.hasValue(sent) ? own : sent;
     }
 
-    /** Returns the part of a first value that this process has not counted itself; null if there is none. */
+    /**
+     * Returns the portion of a stream's first value that this process did not count itself, or null if there is none.
+     */
     private @Nullable Metric inherited(DataPointKey place, Metric value, Consumer<Warning.Kind> warn) {
         if (place.startNanos() == place.timeNanos()
                 && match.sent().has(Trait.MARKS_UNKNOWN_STARTS)
@@ -167,7 +184,7 @@ final class ProcessPoints {
             return value;
         }
         if (!match.beginsRun() && tables.wasLevel(process, place)) {
-            return value; // it was a level until the rules changed
+            return value; // a last-value metric until the rules changed
         }
         if (process.parent() == 0) {
             return null;
@@ -180,7 +197,7 @@ final class ProcessPoints {
             warn.accept(Warning.Kind.FORKED);
             return ofParent.get();
         }
-        // No process has less than it has inherited. So a zero on either side leaves no doubt.
+        // A process never reports less than it inherited, so a zero on either side means that nothing was inherited.
         if (!CumulativeToDelta.hasCounted(ofParent.get()) || !CumulativeToDelta.hasCounted(value)) {
             return null;
         }
@@ -202,7 +219,7 @@ final class ProcessPoints {
         }
     }
 
-    /** Returns the levels to which deltas lead: all that the run has sent for each series. */
+    /** Converts deltas to last values, by accumulating everything that the run has sent for each series. */
     KeyedPoints summed(KeyedPoints deltas, LongConsumer work) throws NotAddableException {
         ProcessTables.Table<DataPointKey, Metric> sums = tables.summedDeltas(process);
         MetricFamily.Builder levels = new MetricFamily.Builder();
@@ -219,9 +236,10 @@ final class ProcessPoints {
     }
 
     /**
-     * Returns the levels without those that the process has replaced since. Two exports can have the same time.
+     * Records and returns the gauge points that no newer point from the process has superseded. Two exports can have
+     * the same timestamp.
      *
-     * @param keepsRepeated whether a point counts again if it equals the latest one
+     * @param keepsRepeated true to include a point that equals the last recorded point
      */
     KeyedPoints latestLevels(KeyedPoints points, boolean keepsRepeated) {
         ProcessTables.Table<DataPointKey, LastGaugePoint> levels = tables.lastLevels(process);

@@ -7,15 +7,26 @@ import dev.quorumgate.state.senders.KnownProcess;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Finds the process of an export among the remembered ones, and decides whether the export begins a run. For one use. */
+/**
+ * Finds the sender of an OTLP export among the tracked processes, and decides whether the export starts a new run.
+ * Single-use.
+ */
 final class ProcessSearch {
-    /** A process with deltas exports nothing while it counts nothing. After a longer gap, its name is taken for that of a new run. */
+    /**
+     * The longest gap within a run. A process that sends deltas exports nothing while idle; after a longer gap, an
+     * export with its name starts a new run.
+     */
     private static final long GAP_NANOS_MAX = Duration.ofMinutes(30).toNanos();
 
-    /** The next container may have the same host name and process id. */
+    /**
+     * The longest gap within a run identified by host name and process ID, both of which the next container may reuse.
+     */
     private static final long PID_GAP_NANOS_MAX = Duration.ofSeconds(150).toNanos();
 
-    /** An earlier start is that of a host, or comes from a wrong clock. */
+    /**
+     * The maximum plausible age of a process at its first export. An earlier start time is the host's, or comes from a
+     * wrong clock.
+     */
     static final long FIRST_EXPORT_NANOS_MAX = Duration.ofDays(1).toNanos();
 
     private final ProcessTables tables;
@@ -30,7 +41,11 @@ final class ProcessSearch {
         this.sent = slots.sent();
     }
 
-    /** @param sequence that of the command, which becomes the id of a new run */
+    /**
+     * Matches an export to a known or new process.
+     *
+     * @param sequence the command's sequence number, which becomes the run ID if the export starts a run
+     */
     static ProcessMatch find(ProcessTables tables, Command.Export export, long sequence, long nowNanos) {
         ProcessSearch search = new ProcessSearch(tables, export);
         return search.withSameTime()
@@ -41,22 +56,28 @@ final class ProcessSearch {
                 .orElseGet(() -> search.begin(sequence, nowNanos));
     }
 
-    /** Cumulative points keep their start, and a retry of deltas keeps their end. */
+    /**
+     * Finds the process by timestamp: cumulative points keep their start time, and retried deltas keep their end time.
+     */
     private Optional<KnownProcess> withSameTime() {
         return Optional.ofNullable(slots.byTime().own());
     }
 
-    /** Deltas start where the previous ones have ended. */
+    /** Finds the process whose previous deltas ended when this export's deltas start. */
     private Optional<KnownProcess> withPrecedingDeltas() {
         return Optional.ofNullable(slots.previous().own());
     }
 
     private Optional<KnownProcess> withSameUniqueName() {
-        long gapMax = sent.has(Trait.CUMULATIVE) ? 0 : sent.has(Trait.CERTAIN) ? GAP_NANOS_MAX : PID_GAP_NANOS_MAX;
+        long deltaGapMax = sent.has(Trait.CERTAIN) ? GAP_NANOS_MAX : PID_GAP_NANOS_MAX;
+long gapMax = sent.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
         return namesake().filter(known -> sent.has(Trait.UNIQUE) && sent.startNanos() - known.timeNanos() <= gapMax);
     }
 
-    /** Without a key by time, only a further part or a retry belongs to the run. Deltas that come this far are no retry. */
+    /**
+     * Finds the process for an export without a timestamp key, which continues a run only if it is a later chunk or a
+     * retry. Retried deltas were already deduplicated.
+     */
     private Optional<KnownProcess> withRepeatedLevels() {
         return namesake()
                 .filter(known -> !sent.has(Trait.UNIQUE) && slots.byTime().id() == 0)
@@ -71,7 +92,7 @@ final class ProcessSearch {
     }
 
     private ProcessMatch begin(long sequence, long nowNanos) {
-        // A collector can split an export, and a later part then has a later start.
+        // A collector can split an export, and a later chunk then has a later start time.
         Optional<KnownProcess> whole = namesake().filter(known -> sent.startNanos() <= known.timeNanos());
         long byTime = slots.byTime().id();
         long age = sent.timeNanos() - sent.startNanos();

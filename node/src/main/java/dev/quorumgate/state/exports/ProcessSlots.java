@@ -7,17 +7,18 @@ import dev.quorumgate.state.senders.KnownProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of a process in the {@link ProcessTables}, one for each of its {@link ExportingProcess.Keys}.
+ * The rows of {@link ProcessTables} in which a process is looked up and stored, one for each of its
+ * {@link ExportingProcess.Keys}.
  *
- * @param isContinuation whether the export is a later part of a large one
+ * @param isContinuation true if the export is a later chunk of a large export
  */
 record ProcessSlots(ExportingProcess sent, boolean isContinuation, Slot byTime, Slot previous, Slot byName) {
     /**
-     * The place under one key.
+     * The result of looking up a process by one key.
      *
-     * @param id 0 if the export gives no such key
-     * @param own the sender of the export, if it is known under this key
-     * @param other the process that has the key itself, if this one had to take another place
+     * @param id the row ID, or 0 if the export does not provide the key
+     * @param own the process that sent the export, or null if it is not known under this key
+     * @param other the different process that already occupies the key, or null if there is no collision
      */
     record Slot(
             long id, @Nullable KnownProcess own, @Nullable KnownProcess other) {}
@@ -32,7 +33,10 @@ record ProcessSlots(ExportingProcess sent, boolean isContinuation, Slot byTime, 
                 slot(tables, sent, sent.keys().byName()));
     }
 
-    /** The first process takes the key itself. Further ones add their name to it, or else their whole resource. */
+    /**
+     * Finds a process's slot for a key. The first process uses the key itself; colliding processes mix in their name
+     * or, failing that, their whole resource.
+     */
     private static Slot slot(ProcessTables tables, ExportingProcess sent, long key) {
         if (key == 0) {
             return new Slot(0, null, null);
@@ -53,7 +57,7 @@ record ProcessSlots(ExportingProcess sent, boolean isContinuation, Slot byTime, 
                 : new Slot(withResource, null, first);
     }
 
-    /** Stores a process in these places. */
+    /** Stores the matched process under its lookup keys, and removes the row for its previous delta export. */
     void remember(ProcessTables tables, ProcessMatch match) {
         if (previous.own != null) {
             tables.removeProcess(previous.id);

@@ -20,14 +20,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables in which the cluster remembers processes. Each is a row of the one table of {@link Senders}, so one limit bounds them all. This class
- * makes their ids, which belong to the format of the log. A change takes effect with the next {@link SendersDelta#endAttempt}.
+ * Typed access to the state that the cluster tracks for OTLP processes. Each logical table is one row of
+ * {@link Senders}, so a single size limit bounds them all. This class derives the row IDs, which are part of the log
+ * format. The next {@link SendersDelta#endAttempt} commits or discards each change.
  */
 final class ProcessTables {
     /** The key in a row that has a single value. */
     static final long VALUE = 0;
 
-    /** Distinguishes the levels of a process from its other rows. */
+    /** The hash salt that distinguishes a process's last-value rows from its other rows. */
     private static final long LEVELS = 1;
 
     private static final long GAUGES = 2;
@@ -35,12 +36,15 @@ final class ProcessTables {
     private static final long GAUGE_RUN = 4;
     private static final long OWNERS = 5;
 
-    /** The resources that send one series share this many places, so that a busy job needs no row for each of its processes. */
+    /**
+     * The number of hash buckets shared by all resources that send a series, so that a busy job does not need a row per
+     * process.
+     */
     private static final int START_PLACES = 256;
 
     private final SendersDelta senders;
 
-    /** The values of one row, by their keys. */
+    /** A typed map backed by one row of the sender table. */
     record Table<K, V>(
             SendersDelta.Open row, ToLongFunction<K> idOf, Function<byte[], V> decode, Function<V, byte[]> encode) {
         Optional<V> get(K key) {
@@ -56,24 +60,24 @@ final class ProcessTables {
         this.senders = senders;
     }
 
-    /** Returns the process under a key, as it was before this export. */
+    /** Returns the process stored under a key before this export, or null if there was none. */
     @Nullable
     KnownProcess process(long key) {
         byte[] encoded = senders.peek(key, VALUE);
         return encoded == null ? null : KnownProcess.decode(encoded);
     }
 
-    /** Returns the key for a process whose own key is taken by one with another name. */
+    /** Returns the fallback key for a process whose key is taken by a process with a different name. */
     static long keyWithName(long key, ExportingProcess sent) {
         return Hash64.mix(key, sent.name());
     }
 
-    /** Returns the key for a process whose own key is taken by one with the same name. */
+    /** Returns the fallback key for a process whose key is taken by a process with the same name. */
     static long keyWithResource(long key, ExportingProcess sent) {
         return Hash64.mix(key, sent.resource());
     }
 
-    /** @param startNanos see {@link Sender#startNanos} */
+    /** Stores a process under a key. See {@link Sender#startNanos} for the start time. */
     void putProcess(long key, long startNanos, KnownProcess process) {
         senders.notes(key, startNanos).put(VALUE, process.encode());
     }
@@ -82,12 +86,12 @@ final class ProcessTables {
         senders.remove(key);
     }
 
-    /** Returns the last export of a forgotten process; 0 if none with this key was forgotten. */
+    /** Returns the last export time of an evicted process, or 0 if no process with this key was evicted. */
     long forgottenNanos(long key) {
         return senders.markOf(key);
     }
 
-    /** Returns the value of a stream as it was before this export, and does not renew its sender. */
+    /** Returns a stream's value from before this export, without updating its sender's last-seen time. */
     Optional<Metric> valueOf(StreamIds stream) {
         return Optional.ofNullable(senders.peek(stream.sender(), stream.id())).map(CumulativeToDelta::decode);
     }
@@ -104,7 +108,7 @@ final class ProcessTables {
                 LastGaugePoint::encode);
     }
 
-    /** Returns the sums of the deltas that the present run of a process has sent for its levels. */
+    /** Opens the table of deltas that a process's current run has accumulated for its last-value metrics. */
     Table<DataPointKey, Metric> summedDeltas(KnownProcess process) {
         return new Table<>(
                 senders.notes(Hash64.mix(Hash64.mix(process.id(), LEVELS), process.run()), 0),
@@ -113,7 +117,10 @@ final class ProcessTables {
                 Metric::toByteArray);
     }
 
-    /** Returns the latest new stream of a series, by the hash of its resource. Another resource may have taken the place. */
+    /**
+     * Opens the table of a series' latest stream starts, keyed by resource hash. Resources share buckets, so a value
+     * may belong to another resource.
+     */
     Table<Long, LastStreamStart> lastStarts(String job, DataPointKey place) {
         return new Table<>(
                 senders.notes(Hash64.mix(Hash64.mix(Hash64.of(job), STARTS), place.series()), 0),
@@ -122,18 +129,21 @@ final class ProcessTables {
                 LastStreamStart::encode);
     }
 
-    /** Remembers {@link ExportingProcess#content}, and returns whether an earlier export had the same. */
+    /** Records the {@link ExportingProcess#content} hash, and returns whether an earlier export had the same hash. */
     boolean repeatsContent(ExportingProcess sent) {
         senders.notes(sent.content(), 0).put(VALUE, new byte[0]);
         return senders.peek(sent.content(), VALUE) != null;
     }
 
-    /** Returns how the gauges of a group were last written, by their names. Those that keep the last value of each series are missing. */
+    /**
+     * Opens the table of how each of a group's gauges was last written, keyed by metric name. Gauges that simply keep
+     * each series' last value have no entry.
+     */
     Table<String, GaugeWrite> gaugeWrites(GroupingKey key) {
         return new Table<>(senders.notes(idOfGauges(key), 0), Hash64::of, GaugeWrite::decode, GaugeWrite::encode);
     }
 
-    /** Returns one row of {@link #gaugeWrites} in a view. */
+    /** Reads how a gauge was last written from an immutable sender table. See {@link #gaugeWrites}. */
     static Optional<GaugeWrite> gaugeWriteIn(Senders all, GroupingKey key, String name) {
         return valueIn(all, idOfGauges(key), Hash64.of(name)).map(GaugeWrite::decode);
     }
@@ -147,12 +157,15 @@ final class ProcessTables {
         return Optional.ofNullable(row == null ? null : row.values().get(key));
     }
 
-    /** Returns whether a series was a level before this export. */
+    /** Returns whether the series was treated as a last-value metric before this export. */
     boolean wasLevel(KnownProcess process, DataPointKey place) {
         return senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null;
     }
 
-    /** Returns whether a point covers the time of the previous one. Such a series is cumulative, and is in each export for as long as it exists. */
+    /**
+     * Returns whether a point's interval includes the previous point's timestamp. The series is then cumulative, and
+     * appears in every export for as long as it exists.
+     */
     boolean isRepeated(KnownProcess process, DataPointKey place) {
         byte[] last = senders.peek(Hash64.mix(process.id(), LEVELS), place.series());
         return last != null
@@ -160,7 +173,7 @@ final class ProcessTables {
                 && place.startNanos() < LastGaugePoint.decode(last).timeNanos();
     }
 
-    /** Returns what the present run of a process has counted for each condition. */
+    /** Opens the table of values that a process's current run has reported for each failure condition. */
     Table<FailureCondition, ConditionValues> conditionValues(KnownProcess process) {
         return new Table<>(
                 senders.notes(Hash64.mix(process.id(), ~process.run()), 0),
@@ -169,7 +182,10 @@ final class ProcessTables {
                 ConditionValues::encode);
     }
 
-    /** Adds an export to the run of its resource, and returns that run. This also keeps the process in its sums. */
+    /**
+     * Adds an export to its resource's run, and returns the updated run. This also renews the process's contributions
+     * to gauge sums.
+     */
     GaugeRun advanceGaugeRun(GroupingKey key, ProcessMatch match, boolean hasLevels) {
         long sender = match.sent().has(ExportingProcess.Trait.UNIQUE)
                 ? match.process().id()
@@ -179,7 +195,7 @@ final class ProcessTables {
         GaugeRun run =
                 known == null ? GaugeRun.begunBy(match) : GaugeRun.decode(known).after(match, hasLevels);
         row.put(GAUGE_RUN, run.encode());
-        // A row that is opened is renewed, and so is not forgotten while the run lasts.
+        // Opening a row renews it, which protects it from eviction while the run lasts.
         senders.notes(Hash64.mix(run.owner().run(), OWNERS), 0);
         if (!hasLevels) { // it may be a concurrent process with the same name
             senders.notes(Hash64.mix(match.process().run(), OWNERS), 0);
@@ -188,23 +204,26 @@ final class ProcessTables {
         return run;
     }
 
-    /** Returns the time of the log entry with the last export of a {@link GaugeRun.Owner#run}; 0 if it is unknown. */
+    /** Returns the log entry timestamp of the last export of a {@link GaugeRun.Owner#run}, or 0 if unknown. */
     long lastExportNanos(long run) {
         return senders.seenNanos(Hash64.mix(run, OWNERS));
     }
 
-    /** Returns the id of the {@link GaugeContribution} that a process has in the sum for a series. */
+    /** Returns the ID of the {@link GaugeContribution} for one series of one process. */
     static long partId(GaugeRun.Owner owner, DataPointKey place) {
         return Hash64.mix(owner.id(), place.series());
     }
 
-    /** Returns the parts of a sum of levels, the last written first. */
+    /** Returns the contributions to a gauge sum, most recently written first. */
     List<GaugeContribution> parts(String name, List<Label> labels) {
         SendersDelta.Open row = senders.notes(idOfSum(name, labels), 0);
         return GaugeContribution.decode(row.get(VALUE), row.get(OWNERS));
     }
 
-    /** The same in a view, without their runs; empty if the series is no sum of levels. */
+    /**
+     * Reads a gauge sum's contributions, without their run IDs, from an immutable sender table. Returns empty if the
+     * series is not a gauge sum.
+     */
     static Optional<List<GaugeContribution>> partsIn(Senders all, String name, List<Label> labels) {
         return valueIn(all, idOfSum(name, labels), VALUE).map(parts -> GaugeContribution.decode(parts, null));
     }

@@ -6,7 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
-/** Finds the cluster times in the rows of {@link ProcessTables}. Times by a sender's own clock identify its streams, and must stay. */
+/**
+ * Rewrites the cluster timestamps in the rows of {@link ProcessTables}. Timestamps from a sender's clock identify its
+ * streams, and must not change.
+ */
 public final class ProcessTimestamps {
     private ProcessTimestamps() {}
 
@@ -25,7 +28,11 @@ public final class ProcessTimestamps {
                 row.values().with(changed));
     }
 
-    /** A row does not name its table, but a process has an odd length. A {@link LastStreamStart} may pass as a part, which can only cost a warning. */
+    /**
+     * Rewrites the cluster timestamps in an encoded value. Rows have no type tag, so the length decides: an encoded
+     * process has an odd length. A {@link LastStreamStart} may be mistaken for a gauge contribution, which at worst
+     * affects a warning.
+     */
     private static byte[] mapped(byte[] value, LongUnaryOperator map) {
         if (value.length % GaugeContribution.BYTES == 0) {
             return GaugeContribution.encode(GaugeContribution.decode(value, null).stream()

@@ -15,9 +15,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/** The values that {@code failed_when} names, as one process has counted them in all its exports. */
+/**
+ * Accumulates the values that {@code failed_when} conditions refer to across all exports of one process, and evaluates
+ * the conditions.
+ */
 record RunValues(ProcessTables tables, KnownProcess process, List<FailureCondition> conditions, LongConsumer work) {
-    /** Adds points as they were sent. */
+    /**
+     * Accumulates data points, which must have their values as sent, for each failure condition that refers to their
+     * metric.
+     */
     void add(KeyedPoints points, Temporality temporality) {
         MetricFamily family = points.family();
         boolean grows = family.type() != MetricType.GAUGE;
@@ -47,7 +53,10 @@ record RunValues(ProcessTables tables, KnownProcess process, List<FailureConditi
         }
     }
 
-    /** Returns the run so far. A count that is too low is no failure yet, because it may still grow. */
+    /**
+     * Evaluates the failure conditions, and returns the run's result so far. A count that is too low is not yet a
+     * failure, because it may still increase.
+     */
     Run run(long nowNanos, String source, boolean judgesUnsentCounters) {
         long start = process.runStartNanos() == nowNanos ? 0 : process.runStartNanos();
         Run run = new Run(Run.Kind.EXPORTED, nowNanos, start, process.run(), 0, "", source);

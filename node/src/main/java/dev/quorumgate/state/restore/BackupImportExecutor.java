@@ -32,7 +32,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Applies a group of a backup, or a part of one. {@link GroupMerge} merges it into the present group. For one use. */
+/**
+ * Imports one group, or one chunk of a group, from a backup. {@link GroupMerge} merges it into the current group.
+ * Single-use.
+ */
 public final class BackupImportExecutor {
     private final EntryContext entry;
     private final Caller caller;
@@ -40,7 +43,10 @@ public final class BackupImportExecutor {
     private final Command.Times times;
     private final GroupBackupState saved;
 
-    /** Format 8 ignores the settings, the hosts and the pace, and stores a gone group like any other. */
+    /**
+     * False in format 8, which ignores ping settings, hosts and run intervals, and stores a group tombstone as an
+     * ordinary group.
+     */
     private final boolean isWhole;
 
     public BackupImportExecutor(EntryContext entry, Caller caller, Command.Push push) {
@@ -92,7 +98,7 @@ public final class BackupImportExecutor {
         return new Outcome.Accepted(0, Optional.of(new Hint.FromBackup(effects)));
     }
 
-    /** Returns whether the job has got runs or settings. */
+    /** Restores the group's tombstone and the job's ping settings, and returns whether either was added. */
     private boolean putBack(Group group, boolean isStored) {
         HistoryDelta history = entry.history();
         String job = push.key().job();

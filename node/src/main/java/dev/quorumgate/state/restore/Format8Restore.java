@@ -15,7 +15,10 @@ import dev.quorumgate.state.view.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes groups out of the trash as log formats up to 8 do, which skip a group that was pushed again. For one use. */
+/**
+ * Restores groups from the trash as in log formats up to 8, which skip a group that was pushed again after its
+ * deletion. Single-use.
+ */
 public final class Format8Restore {
     private final EntryContext entry;
     private final Caller caller;
@@ -36,7 +39,7 @@ public final class Format8Restore {
         });
     }
 
-    /** Returns why the group was not restored; null if it was. */
+    /** Restores one group, and returns null on success or the reason why the group was skipped. */
     private @Nullable String restore(GroupingKey key, long sequence) {
         DeletedGroup deleted = entry.trash().group(key);
         if (deleted == null) {
@@ -69,7 +72,10 @@ public final class Format8Restore {
         return delta.groupOrEmpty(key, 0).wasPushed();
     }
 
-    /** Stores a deleted group with its old times, and checks it like a push. Only the record of a failure or an expiry may exist under its key. */
+    /**
+     * Stores a deleted group with its original timestamps, and validates it like a push. Its key may hold at most a
+     * failure or expiry record.
+     */
     private @Nullable Refusal store(Group old, long sequence) {
         Group present = delta.group(old.key());
         Group restored = old.toBuilder()

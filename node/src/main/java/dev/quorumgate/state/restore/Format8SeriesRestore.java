@@ -26,9 +26,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes deleted series out of the trash as log formats 7 and 8 do, which add to any present total. For one use. */
+/**
+ * Restores deleted series from the trash as in log formats 7 and 8, which add them to any existing total. Single-use.
+ */
 public final class Format8SeriesRestore {
-    // These limit one step of a restore, if the group has the family.
+    // The chunk size limits for restoring series into a family that the group already has.
     private static final int SERIES_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
 
@@ -38,7 +40,10 @@ public final class Format8SeriesRestore {
     private final Totals totals;
     private final Command.RestoreSeries command;
 
-    /** The group that gets the series. It may have been renamed since their deletion, or has to be for them. */
+    /**
+     * The key of the target group. The group may have been renamed since the deletion, or may need renaming to hold the
+     * series.
+     */
     private GroupingKey key;
 
     private long restored;
@@ -103,7 +108,10 @@ public final class Format8SeriesRestore {
         return delta.aggregationOfTotals(key);
     }
 
-    /** Returns the stored family of that name; null if there is none, or only an older push that the undo of an earlier deletion brought back. */
+    /**
+     * Returns the stored family with the deleted family's name. Returns null if there is none, or if it is an older
+     * push that was restored by undoing an earlier deletion.
+     */
     private @Nullable GroupFamily successorOf(GroupFamily deleted) {
         GroupFamily present = delta.family(key, deleted.name());
         return present != null
@@ -136,7 +144,10 @@ public final class Format8SeriesRestore {
                 .change(key, () -> delta.write(group, List.of(next), List.of(), caller.sequence()));
     }
 
-    /** The present series are the later ones, so they take the part of the push. */
+    /**
+     * Merges deleted series into the current family. The current series are newer, so they are applied as a push on top
+     * of the deleted series.
+     */
     private GroupFamily combined(GroupFamily deleted, GroupFamily present) throws NotAddableException {
         MetricFamily old = deleted.family().joined();
         SeriesTree series = totals.seriesOf(present);

@@ -42,12 +42,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges an earlier state of a group into the present one, from the trash or from a backup. The result is as if the group had not been deleted: totals
- * are added, newer values win, and runs and settings come back. Each decision follows from the stored series, so a repeated import changes nothing.
- * For one use.
+ * Merges an earlier state of a group, from the trash or a backup, into the current group. The result is as if the group
+ * had never been deleted: totals are added, newer values win, and runs and settings are restored. Every decision
+ * derives from the stored series, so importing is idempotent. Single-use.
  */
 final class GroupMerge {
-    /** The work to decode, add and encode one series. This belongs to the format of the log. */
+    /** The work units for decoding, adding and encoding one series. Part of the log format. */
     private static final long SERIES_STEPS = 20;
 
     private final EntryContext entry;
@@ -75,12 +75,15 @@ final class GroupMerge {
         return effects;
     }
 
-    /** Returns the number of series that stay away, because a newer push has replaced their metric. */
+    /** Returns the number of series that were not restored, because a newer push replaced their metric. */
     long replacedSeries() {
         return replacedSeries;
     }
 
-    /** Checks the result like a push. If it is refused, nothing changes. */
+    /**
+     * Merges the groups, and validates the result like a push. Returns null on success; otherwise rolls back and
+     * returns the reason.
+     */
     @Nullable
     Refusal apply(boolean checked, StoreLimits limits) {
         GroupsDelta.Savepoint groupsBefore = delta.savepoint();
@@ -143,7 +146,7 @@ final class GroupMerge {
     private Group target(Optional<Aggregation> aggregation) {
         GroupingKey key =
                 aggregation.map(rule -> totals.keyFor(old.key(), rule)).orElseGet(() -> delta.presentKey(old.key()));
-        // An import has given its families the labels of their key.
+        // An import has already added the grouping labels to its families.
         if (aggregation.isPresent() || !earlier.isBackup()) {
             key = totals.fitKey(key, earlier.families());
         }
@@ -154,7 +157,10 @@ final class GroupMerge {
                 : delta.groupOrEmpty(key, sequence);
     }
 
-    /** A ping moves the push time too, but replaces no metrics. */
+    /**
+     * Returns whether metrics were pushed after the saved state. The push time alone does not show this, because a ping
+     * also advances it.
+     */
     private boolean isPushedSince(Group present) {
         return present.pushTimeNanos() > old.pushTimeNanos()
                 && (present.isExpired()
@@ -162,7 +168,10 @@ final class GroupMerge {
                         || pushedFamilies(present).anyMatch(family -> family.pushedAtNanos() > old.pushTimeNanos()));
     }
 
-    /** A group knows only whether it has ever had a PUT. One that has begun after its deletion has had it since then. */
+    /**
+     * Returns whether the group is pushed with PUT. A group records only whether it ever received a PUT, but in a
+     * recreated group, any PUT came after the deletion.
+     */
     private boolean usesPut(Group present) {
         return switch (earlier.source()) {
             case BACKUP -> !old.sources().last().isEmpty();
@@ -171,7 +180,10 @@ final class GroupMerge {
         };
     }
 
-    /** Returns the families that a PUT had removed when the backup was taken. They are from an older backup. */
+    /**
+     * Returns the names of the current families that a PUT had already removed when the backup was taken. They were
+     * imported from an older backup.
+     */
     private List<String> replacedInBackup(Group present) {
         return pushedFamilies(present)
                 .filter(family -> family.pushedAtNanos() < notAfterNow(earlier.oldestPushNanos())
@@ -193,7 +205,7 @@ final class GroupMerge {
                 || present.metadata().type() != saved.metadata().type()) {
             store(saved);
         } else {
-            // It is the same push. Series are missing if they were deleted, or if the family comes in parts.
+            // Both are from the same push. Series are missing if they were deleted, or if the family arrives in chunks.
             SeriesTree series = totals.seriesOf(present);
             if (series.among(saved.family(), totals::spend).size() < saved.metricCount()) {
                 overlay(present, series, saved.family(), saved.pushedAtNanos());
@@ -202,7 +214,10 @@ final class GroupMerge {
         }
     }
 
-    /** The leader would otherwise merge such series into their totals after each import. */
+    /**
+     * Removes empty labels from the saved series. Otherwise the leader would merge those series into their totals after
+     * every import.
+     */
     private GroupFamily withoutEmptyLabels(GroupFamily saved, Aggregation aggregation) throws NotAddableException {
         MetricFamily family = saved.family();
         Increment relabelled = Increments.relabelled(Increment.of(family, aggregation), aggregation, totals::spend);
@@ -229,7 +244,7 @@ final class GroupMerge {
         }
         MetricFamily family = asTypeOf(present, saved.family().joined());
         if (!present.metadata().type().fits(family.type())) {
-            leaveOut(saved); // the metric has begun again with another type
+            leaveOut(saved); // the metric was recreated with another type
             return;
         }
         Increment byRule = Increment.of(family, aggregation);
@@ -250,7 +265,7 @@ final class GroupMerge {
             // Series with empty labels may have been merged into a total of any age, so they are never added.
             case BACKUP -> saved.equals(original) ? earlier.savedAtNanos() : Long.MAX_VALUE;
             case DELETED_GROUP -> earlier.savedAtNanos();
-            // An import takes such series out of the trash, so every present total is another one.
+            // An import removes the series that it restores from the trash, so no current total includes these counts.
             case DELETED_SERIES -> 0;
         };
         RestoredTotalsMerger result = RestoredTotalsMerger.combine(
@@ -266,17 +281,18 @@ final class GroupMerge {
             effects.add(BackupEffect.ADDED);
         }
         if (result.hasKept()) {
-            effects.add(
-                    GaugeMode.isIgnoredFor(type)
-                            ? BackupEffect.TOTALS_KEPT
-                            : mode.isSum() ? BackupEffect.GAUGES_KEPT : BackupEffect.PUSHED_SINCE);
+            BackupEffect gaugeEffect = mode.isSum() ? BackupEffect.GAUGES_KEPT : BackupEffect.PUSHED_SINCE;
+effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffect);
         }
         if (result.changed().metricCount() > 0) {
             overlay(present, series, result.changed(), saved.pushedAtNanos());
         }
     }
 
-    /** A total changes between summary and histogram when another group takes its name. */
+    /**
+     * Converts a saved summary or histogram to the current family's type. A total switches between the two types when
+     * another group uses its name.
+     */
     private MetricFamily asTypeOf(GroupFamily present, MetricFamily saved) throws NotAddableException {
         return entry.format().mergesOnUndo()
                         && old.hasExports()
@@ -298,7 +314,7 @@ final class GroupMerge {
             RunIntervals pace = entry.history().paceOf(present);
             boolean hasRunSince = pace.lastNanos() > old.lastRunNanos();
             next.pace(hasRunSince ? pace.after(old.paceSoFar()) : old.pace().isEmpty() ? present.pace() : old.pace());
-            // Without a pace, only a push after its creation shows that a group is no one-off.
+            // Without run intervals, only a push after its creation shows that a group is not a one-off.
             if (delta.group(present.key()) == null && old.pace().isEmpty() && old.pushSequence() > old.since()) {
                 next.since(sequence - 1);
             }
@@ -324,7 +340,10 @@ final class GroupMerge {
         }
     }
 
-    /** The key of the present group can lack an empty label of the earlier one. */
+    /**
+     * Relabels a run gauge with the group's grouping labels, because the current key may lack an empty label of the
+     * saved key.
+     */
     private static GroupFamily withKeyOf(Group group, GroupFamily runGauge) {
         MetricCursor value = runGauge.family().cursor();
         MetricFamily.Builder gauge = new MetricFamily.Builder();
@@ -413,7 +432,7 @@ final class GroupMerge {
                 .change(present.key(), () -> delta.write(next, List.copyOf(written.values()), removed, sequence));
     }
 
-    /** A store must not have times that are later than its log. */
+    /** Clamps a timestamp to the log entry's time, because the store must not contain timestamps later than its log. */
     private long notAfterNow(long nanos) {
         return Math.max(0, Math.min(nanos, entry.timeNanos()));
     }

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * An earlier state of a group, or a part of one, that is to come back.
+ * A saved group, or a chunk of one, that is to be restored from the trash or a backup.
  *
- * @param group has the times and the runs; its own families do not count
+ * @param group the source of the timestamps and runs; its families are ignored
  * @param metrics the pushed families, sorted by name
- * @param runGauges the families that pings have set
- * @param savedAtNanos when the backup was taken, or the group was deleted
- * @param oldestPushNanos for a backup, the time of the oldest pushed family of the whole group
+ * @param runGauges the gauges set by pings
+ * @param savedAtNanos the time of the backup or the deletion
+ * @param oldestPushNanos for a backup, the push time of the oldest family in the whole group
  */
 record RestorableGroup(
         Source source,
@@ -26,13 +26,13 @@ record RestorableGroup(
         long savedAtNanos,
         long oldestPushNanos) {
 
-    /** The source determines how the present group and the earlier one can overlap. */
+    /** The origin of the saved group, which determines how it can overlap with the current group. */
     enum Source {
-        /** The present group may be the same one, or have begun again. */
+        /** A backup. The current group may be a continuation of the saved group, or may have been recreated. */
         BACKUP,
-        /** The present group has begun after the deletion. */
+        /** A group in the trash. Any current group was created after the deletion. */
         DELETED_GROUP,
-        /** The group has stayed, and so have its times and runs. */
+        /** Series in the trash. Their group was not deleted, and still has its timestamps and runs. */
         DELETED_SERIES
     }
 

@@ -9,17 +9,20 @@ import dev.quorumgate.state.view.EntryWorkMeter;
 import java.util.List;
 import java.util.Optional;
 
-/** Restores the groups of a command in their order, until the command has to pause. All log formats use it. */
+/**
+ * Restores a command's groups in order, and pauses when the command has used its work budget. Shared by all log
+ * formats.
+ */
 final class RestoreLoop {
-    /** Restores one group by the rules of a log format. */
+    /** Restores one group, as a particular log format defines it. */
     interface Step {
-        /** Returns no result if the group needs a further entry. */
+        /** Restores a group, and returns the outcome, or empty if the restore must continue in another log entry. */
         Optional<Outcome.Restored> restore(GroupingKey key, long sequence);
     }
 
     private RestoreLoop() {}
 
-    /** The groups get consecutive sequence numbers. */
+    /** Restores the groups with the given keys, assigning them consecutive sequence numbers. */
     static Outcome run(EntryContext entry, Caller caller, List<GroupingKey> keys, Step step) {
         long firstSequence = caller.sequence() + 1;
         Outcome.Restored total = Outcome.Restored.NOTHING;

@@ -4,9 +4,13 @@ import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 
-/** Restores the gone groups, the refusals and the settings of a job. Newer ones are kept. */
+/** Restores a job's group tombstones, refused pushes and ping settings, without overwriting newer ones. */
 record RunHistoryRestorer(HistoryDelta history) {
-    /** @param isStored whether a stored group has taken the runs */
+    /**
+     * Restores the tombstone, refused push and job settings that were saved with a group.
+     *
+     * @param isStored true if the runs were merged into a stored group, so that only the job settings are restored
+     */
     void putBack(Group group, DeletedGroup.Remains remains, boolean isStored) {
         if (!isStored && history.gone(group.key()) == null) {
             switch (remains.place()) {

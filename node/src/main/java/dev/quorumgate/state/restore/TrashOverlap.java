@@ -13,10 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deletions from a group that an import brings back. Their undo would add some counts a second time, so the imported series leave the trash.
+ * The trash entries of a group that is being imported from a backup. Imported series are removed from these entries,
+ * because undoing the deletions would otherwise add their counts twice.
  *
- * @param deletions the ids of the deletions of series. To find them takes a search of the whole trash
- * @param group the key, if a deleted group can be merged into the present one
+ * @param deletions the IDs of the group's series deletions, cached because finding them scans the whole trash
+ * @param group the group's key, or empty if the log format cannot merge a deleted group into the current group
  */
 record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
     static final TrashOverlap NONE = new TrashOverlap(List.of(), Optional.empty());
@@ -27,7 +28,7 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
                 Optional.of(key).filter(any -> entry.format().mergesOnUndo()));
     }
 
-    /** Returns whether the trash had a later push of one of these series. */
+    /** Removes the imported series from the trash, and returns whether the trash held a newer push of any of them. */
     boolean remove(EntryContext entry, MetricFamily imported, long pushedAtNanos) {
         entry.totals().spend(deletions.size());
         boolean hadNewer = false;

@@ -16,12 +16,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes groups and series out of the trash, until the command has to pause. {@link GroupMerge} merges them into the present groups. For one use. */
+/**
+ * Restores groups and series from the trash, and pauses when the command has used its work budget. {@link GroupMerge}
+ * merges them into the current groups. Single-use.
+ */
 public final class UndoExecutor {
     static final Refusal NO_GROUP =
             new Refusal(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first");
 
-    // These limit the series that one step compares with present ones. They belong to the format of the log.
+    // The limits on the series that one chunk compares with current series. Part of the log format.
     private static final int SERIES_MAX = 1000;
     private static final int BYTES_MAX = 128 << 10;
 
@@ -30,9 +33,9 @@ public final class UndoExecutor {
     private final GroupsDelta delta;
 
     /**
-     * The families of one step.
+     * The families to restore in one log entry.
      *
-     * @param left what stays in the trash for later steps
+     * @param left the families that stay in the trash for later entries
      */
     private record Part(List<GroupFamily> families, GroupFamilies left) {}
 
@@ -46,7 +49,7 @@ public final class UndoExecutor {
         return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> group(key, command, sequence));
     }
 
-    /** Returns no result if the group needs a further step. */
+    /** Restores the next chunk of a group, and returns the outcome, or empty if more chunks remain. */
     private Optional<Outcome.Restored> group(GroupingKey key, Command.Restore command, long sequence) {
         DeletedGroup deleted = entry.trash().group(key);
         if (deleted == null) {
@@ -115,7 +118,10 @@ public final class UndoExecutor {
         return delta.groupOrEmpty(entry.totals().targetOf(key), 0);
     }
 
-    /** A family comes back at once, unless its series have to be compared with present ones. */
+    /**
+     * Selects the next chunk to restore. A family is restored whole, unless its series must be compared with current
+     * series.
+     */
     private Part nextPart(DeletedGroup deleted, Group present) {
         boolean isSum = delta.aggregationOfTotals(deleted.key()).isPresent();
         entry.work()

@@ -1,4 +1,7 @@
-/** Brings groups and series back from the trash and from backups. Start with {@link dev.quorumgate.state.restore.GroupMerge}, which has the rules. */
+/**
+ * Restores groups and series from the trash and from backups. Start with
+ * {@link dev.quorumgate.state.restore.GroupMerge}, which defines how they merge with current data.
+ */
 @NullMarked
 package dev.quorumgate.state.restore;
 
