@@ -1,4 +1,4 @@
-/** Helpers that know nothing of the product. A class belongs here if another program could use it unchanged. */
+/** General-purpose utilities. A class belongs here if another program could use it unchanged. */
 @NullMarked
 package dev.quorumgate.common;
 

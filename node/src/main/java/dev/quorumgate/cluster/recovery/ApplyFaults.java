@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the state machine fails at in the log of a data directory.
+ * The state machine failures found while replaying a data directory's Raft log.
  *
- * @param skipped what a recovery would leave out, in the order of the log
- * @param remaining the error at which a recovered cluster would stop again, whatever its clients send
+ * @param skipped the commands that a recovery would skip, in log order
+ * @param remaining the error that would stop the recovered cluster again, regardless of client requests, or empty if
+ *     none was found
  */
 public record ApplyFaults(List<SkippedCommand> skipped, Optional<String> remaining) {
     static final ApplyFaults NONE = new ApplyFaults(List.of(), Optional.empty());
@@ -23,7 +24,7 @@ public record ApplyFaults(List<SkippedCommand> skipped, Optional<String> remaini
         return skipped.isEmpty();
     }
 
-    /** Returns a sentence about the first fault, which must exist. */
+    /** Returns an error message for the first skipped command, which must exist. */
     public String first() {
         return "log entry " + skipped.get(0).index() + " cannot be applied: "
                 + skipped.get(0).error();

@@ -16,32 +16,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** A backup file on this machine. */
+/** Reads and verifies local backup files. */
 public final class BackupFile {
     private BackupFile() {}
 
     /**
-     * Facts about an intact file.
+     * The metadata of an intact backup file.
      *
-     * @param sha256 identifies the content
-     * @param bytes size of the file
-     * @param records number of records
+     * @param sha256 the checksum that identifies the content
+     * @param bytes the file size
+     * @param records the number of store records in the file
      */
     public record Facts(BackupManifest manifest, String sha256, long bytes, long records) {
-        /** Returns the hash that {@code quorumgate verify} and {@code Quorumgate-State-Hash} also have. */
+        /**
+         * Returns the state hash as reported by {@code quorumgate verify} and the {@code Quorumgate-State-Hash} header.
+         */
         public long hash() {
             BackupManifest.Position at = manifest.position();
             return new StateView.Position(at.index(), at.sequence(), at.timeNanos(), at.stateHash()).comparableHash();
         }
     }
 
-    /** A file with which a node can start, and the rules in it. */
+    /** A backup file that a node is known to be able to load, with the rules that it contains. */
     record Verified(Path file, Facts facts, Rules rules, ExpiryClock expiry) {}
 
     /**
-     * Reads the file to its end, to check that it is intact.
+     * Reads a whole backup file to check its integrity, and returns its metadata.
      *
-     * @throws DamagedBackupException if it is not
+     * @throws DamagedBackupException if the file is corrupt
      */
     public static Facts inspect(Path file) throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
@@ -54,10 +56,10 @@ public final class BackupFile {
     }
 
     /**
-     * Reads the file like a node reads its store at a start, to check that a node can start with it.
+     * Verifies that a node can start from a backup, by loading the file as a node loads its store.
      *
-     * @throws DamagedBackupException if the file is damaged
-     * @throws CorruptStoreException if the store was already damaged when the backup was taken, or has a newer format
+     * @throws DamagedBackupException if the file is corrupt
+     * @throws CorruptStoreException if the store was already corrupt when the backup was taken, or has a newer format
      */
     public static Facts verify(Path file) throws IOException {
         return verified(file).facts();
@@ -77,10 +79,13 @@ public final class BackupFile {
         }
     }
 
-    /** What a backup has besides its stored groups. */
+    /** The contents of a backup other than its groups. */
     public record Outline(BackupManifest manifest, StoreLoader.Rest rest) {}
 
-    /** Reads the groups with one of them in memory at a time. Damage may be reported after some were taken. */
+    /**
+     * Streams a backup's groups to a consumer, with one group in memory at a time. Corruption may be detected after
+     * some groups have been delivered.
+     */
     public static Outline readGroups(Path file, Consumer<Group> taker) throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             BackupManifest manifest = reader.manifest();
@@ -95,7 +100,7 @@ public final class BackupFile {
         }
     }
 
-    /** Compares the content of a store with the manifest of the backup. */
+    /** Throws if the loaded store does not match the backup's manifest. */
     static void requireAsPromised(BackupManifest manifest, GroupStore.Content content) throws CorruptStoreException {
         StateView groups = content.groups();
         requireEqual("term", manifest.position().term(), content.appliedTerm());
@@ -115,7 +120,7 @@ public final class BackupFile {
         }
     }
 
-    /** Provides the records of a backup to readers of stores. */
+    /** Adapts a {@link BackupReader} to the cursor interface through which stores are loaded. */
     static final class Cursor implements RecordCursor {
         private final BackupReader reader;
         private long records;

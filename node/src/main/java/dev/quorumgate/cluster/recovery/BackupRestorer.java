@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Creates a data directory from a backup file, for a member of a new cluster. The new cluster never has the id of the old one, so
- * that their nodes do not accept each other.
+ * Creates a data directory from a backup file, for a member of a new cluster. The new cluster always gets a different
+ * ID, so that old and new nodes never accept each other.
  */
 public final class BackupRestorer {
 
@@ -62,9 +62,9 @@ public final class BackupRestorer {
     }
 
     /**
-     * Prepares the directory of a node that will be started without {@code --cluster.initial-members}.
+     * Returns a restorer for a standalone node, which will be started without {@code --cluster.initial-members}.
      *
-     * @param self the node as a member of its new cluster
+     * @param self the node, as the only member of its new cluster
      */
     public static BackupRestorer alone(Path file, Path storage, Member self) throws IOException {
         BackupFile.Verified backup = BackupFile.verified(file);
@@ -73,11 +73,11 @@ public final class BackupRestorer {
     }
 
     /**
-     * Prepares the directory of one of several members, which must restore the same file. The id of their cluster is derived from
-     * the file and the list, so each of them gets the same one. A single member has no others to ask whether it was restored
-     * before, so its cluster gets a new id each time.
+     * Returns a restorer for one member of a new cluster, whose members must all restore the same file. The cluster ID
+     * is derived from the file and the member list, so every member computes the same ID. A single-member cluster gets
+     * a random ID, because no peer could detect that the member was restored before.
      *
-     * @param node the name in {@code members} for which the directory is
+     * @param node the name of the member that will own the data directory
      */
     public static BackupRestorer among(Path file, Path storage, String node, InitialMembers members)
             throws IOException {
@@ -90,8 +90,9 @@ public final class BackupRestorer {
     }
 
     /**
-     * The same for the only member of its cluster. Its node starts without waiting, even if its flags still list the old members. Use this
-     * only if the old members are known to be lost: otherwise two clusters would accept pushes.
+     * Returns a copy whose node, if it is the only member, starts without waiting even though its flags may still list
+     * the old members. Use this only if the old members are known to be lost: otherwise two clusters would accept
+     * pushes.
      */
     public BackupRestorer ofTheOnlySurvivor() {
         return new BackupRestorer(
@@ -99,20 +100,20 @@ public final class BackupRestorer {
     }
 
     /**
-     * The same without the rules of the backup. The cluster gets another id, because a member that has restored the rules has
-     * another state at the same log index.
+     * Returns a copy that omits the backup's rules. The cluster ID changes, because a member that restored the rules
+     * would have a different state at the same log index.
      */
     public BackupRestorer withoutRules() {
         UUID otherId = UUID.nameUUIDFromBytes((clusterId + " without rules").getBytes(StandardCharsets.UTF_8));
         return new BackupRestorer(backup, false, storage, node, members, alone, beginsAtOnce, otherId);
     }
 
-    /** Returns the rules that the new cluster has. */
+    /** Returns the rules that the new cluster will start with. */
     public Rules rules() {
         return keepsRules ? backup.rules() : Rules.NONE;
     }
 
-    /** Returns the name of the node for which the directory is. */
+    /** Returns the name of the node that will own the restored data directory. */
     public String node() {
         return node;
     }
@@ -122,15 +123,15 @@ public final class BackupRestorer {
         return members;
     }
 
-    /** Returns the path of the directory. */
+    /** Returns the path of the data directory to create. */
     public Path storage() {
         return storage;
     }
 
     /**
-     * Returns the command that starts the node.
+     * Returns the command line that starts the restored node.
      *
-     * @param before the other flags
+     * @param before the command line that supplies all flags other than membership, node ID and storage path
      */
     public ServeCommandLine startLine(ServeCommandLine before) {
         ServeCommandLine line = before.without(MEMBERSHIP)
@@ -143,13 +144,13 @@ public final class BackupRestorer {
         return backup.facts();
     }
 
-    /** Returns the id of the new cluster. */
+    /** Returns the new cluster's ID. */
     public UUID clusterId() {
         return clusterId;
     }
 
     /**
-     * Checks that no data would be overwritten.
+     * Checks that the target directory is absent or contains no data.
      *
      * @throws RefusedForSafetyException if data would be overwritten
      */
@@ -170,7 +171,8 @@ public final class BackupRestorer {
     }
 
     /**
-     * Creates the directory. Its mark of identity is written last, so a node does not start with an incomplete directory.
+     * Creates the data directory. The identity file is written last, so that a node never starts from an incomplete
+     * directory.
      *
      * @throws RefusedForSafetyException if data would be overwritten
      */
@@ -178,17 +180,23 @@ public final class BackupRestorer {
         DirectoryOwner owner = DirectoryOwner.of(storage);
         makeIn(storage);
         owner.take(storage);
-        owner.take(DataLayout.group(storage, clusterId.toString())); // it may be behind a link to another disk
+        owner.take(DataLayout.group(storage, clusterId.toString())); // may be behind a symlink to another disk
     }
 
-    /** Fills the open directory of a node that has no cluster yet. Other files may be in it, and an interrupted run can be repeated. */
+    /**
+     * Restores the backup into the open data directory of a node that has no cluster yet. The directory may contain
+     * other files, and an interrupted restore can be retried.
+     */
     public void runIn(DataDirectory directory) throws IOException {
         writeLog(directory.path());
         directory.forgetFirstStart();
         directory.mark(identity().used());
     }
 
-    /** Creates the same directory at another path, from which it will be renamed to {@link #storage}. */
+    /**
+     * Creates the data directory at {@code target}, which is either {@link #storage} or a path that will be renamed to
+     * it.
+     */
     void makeIn(Path target) throws IOException {
         requireFree(target);
         try (DataDirectory directory = DataDirectory.open(target)) {
@@ -197,7 +205,10 @@ public final class BackupRestorer {
         }
     }
 
-    /** The log gets its name only when it is complete. A directory that the operator has made for it stays, also after a failure. */
+    /**
+     * Writes the Raft storage under a temporary name, and renames it when complete. A {@code raft} directory that the
+     * operator has created is kept, even after a failure.
+     */
     private void writeLog(Path target) throws IOException {
         Path raft = DataLayout.raft(target);
         Path prepared = DataLayout.restoring(target);
@@ -248,7 +259,7 @@ public final class BackupRestorer {
         }
     }
 
-    /** Reads the written data like the node will at its start. */
+    /** Verifies the written snapshot by loading it as the node will at startup. */
     private void requireReadable(Path snapshot, Path scratch) throws IOException {
         WorkingCopy.make(Optional.of(snapshot), scratch);
         try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
@@ -256,7 +267,7 @@ public final class BackupRestorer {
         }
     }
 
-    /** Checks the written data like {@link #requireReadable}, and writes them again without the rules. */
+    /** Verifies the written snapshot like {@link #requireReadable}, and rewrites it without the rules. */
     private void removeRules(Path snapshot, Path scratch) throws IOException {
         WorkingCopy.make(Optional.of(snapshot), scratch);
         try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
@@ -267,7 +278,10 @@ public final class BackupRestorer {
         }
     }
 
-    /** The state machine makes the change, so that the hash fits. It accepts new rules only after an unfinished change. */
+    /**
+     * Returns the state without rules. The change goes through the state machine, so that the state hash stays correct.
+     * A rule change in progress is completed first, because new rules are not accepted until then.
+     */
     private static StateView removeRules(StateView stored) {
         StateView groups = stored;
         while (groups.backlog().rules().isPresent()) {

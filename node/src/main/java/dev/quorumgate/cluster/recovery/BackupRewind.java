@@ -16,14 +16,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Copies a backup without its future times. The result is an ordinary backup, so every way to restore one accepts it. */
+/**
+ * Copies a backup, and rewinds the timestamps that lie in the future. The copy is an ordinary backup, so every restore
+ * method accepts it.
+ */
 public final class BackupRewind {
     private final Path file;
     private final BackupManifest manifest;
     private final Instant limit;
     private final TimeRewind rewind;
 
-    /** Verifies a backup. Its times are limited to when it was taken, or to {@code now} if that clock was still ahead. */
+    /**
+     * Verifies a backup, and prepares to cap its timestamps at the backup's creation time or {@code now}, whichever is
+     * earlier.
+     */
     public BackupRewind(Path file, Instant now) throws IOException {
         BackupFile.Verified backup = BackupFile.verified(file);
         this.file = file;
@@ -33,12 +39,15 @@ public final class BackupRewind {
                 manifest.position().timeNanos(), ChronoUnit.NANOS.between(Instant.EPOCH, limit), backup.expiry());
     }
 
-    /** By how much cluster time is ahead; zero if there is nothing to rewind. */
+    /** Returns how far the backup's cluster time lies in the future, or zero if there is nothing to rewind. */
     public Duration ahead() {
         return Duration.ofNanos(Math.max(0, rewind.latestNanos() - rewind.limitNanos()));
     }
 
-    /** Reads the file twice, because the state hash precedes the records from which it is computed. */
+    /**
+     * Writes the rewound backup. Reads the source file twice, because the state hash precedes the records from which it
+     * is computed.
+     */
     public void writeTo(OutputStream out) throws IOException {
         StateView.Position position;
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {

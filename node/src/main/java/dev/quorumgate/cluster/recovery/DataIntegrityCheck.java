@@ -7,19 +7,19 @@ import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 
-/** Reads the snapshot and the log of a data directory as a start would, and changes neither. */
+/** Verifies a data directory by reading its snapshot and Raft log as a starting node would, without modifying them. */
 public final class DataIntegrityCheck {
     private DataIntegrityCheck() {}
 
     /**
-     * Reads all data.
+     * Checks that the snapshot can be loaded and the whole log can be applied.
      *
-     * @param directory that the caller has locked
-     * @throws IOException if the data is damaged or has a newer format; the message says what to do
+     * @param directory the data directory, which the caller has locked
+     * @throws IOException if the data is corrupt or has a newer format; the message includes the remedy
      */
     public static void requireReadable(DataDirectory directory, DataDirectory.Identity identity) throws IOException {
         if (identity.clusterId().isEmpty()) {
-            return; // the node waits to join, and has no data
+            return; // the node is waiting to join, and has no data
         }
         LogCheck.dryRun(directory.path(), identity.clusterId(), identity.id());
         LogReplay replay =

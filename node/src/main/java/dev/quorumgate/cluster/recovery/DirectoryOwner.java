@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The user and group of a data directory. If root restores a directory, it is given to them, because the node usually runs as another
- * user and must be able to write.
+ * The POSIX user and group that own a data directory. When root restores a directory, the new files get this owner,
+ * because the node usually runs as another user and needs write access.
  */
 final class DirectoryOwner {
     private final PosixFileAttributes model;
@@ -32,7 +32,7 @@ final class DirectoryOwner {
         return new DirectoryOwner(Files.readAttributes(existing, PosixFileAttributes.class));
     }
 
-    /** Changes the owner of a directory and its content. Only root can do that; for other users, this has no effect. */
+    /** Recursively assigns a directory to this owner. Has no effect unless the process runs as root. */
     void take(Path directory) throws IOException {
         List<Path> all = new ArrayList<>();
         collect(directory.toRealPath(), all);
@@ -51,7 +51,7 @@ final class DirectoryOwner {
         }
     }
 
-    /** Leaves out what the file system has put into the root of a disk, which only root may read. */
+    /** Collects {@code path} and its descendants. Skips {@code lost+found}, which only root may read. */
     private static void collect(Path path, List<Path> all) throws IOException {
         all.add(path);
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The content of a data directory.
+ * A summary of a stopped node's data directory, used to plan a recovery.
  *
- * @param directory its path
- * @param identity the node and cluster to which it belongs
- * @param term last term of its node; empty if it is unknown
- * @param snapshotIndex index of the newest snapshot
- * @param last last readable entry of the log
- * @param configuration the members, according to this directory
+ * @param directory the path of the data directory
+ * @param identity the node and cluster that own the directory
+ * @param term the node's last Raft term, or empty if unknown
+ * @param snapshotIndex the log index of the newest snapshot
+ * @param last the position of the last readable log entry
+ * @param configuration the cluster membership recorded in this directory
  * @param contents the data that would be stored if all entries were committed
- * @param damage a sentence for each thing that is damaged or missing
- * @param faults what {@code contents} lacks because it cannot be applied
+ * @param damage one message for each corrupt or missing item
+ * @param faults the commands that are missing from {@code contents} because they cannot be applied
  */
 public record DirectorySummary(
         Path directory,
@@ -39,12 +39,12 @@ public record DirectorySummary(
     }
 
     /**
-     * The amount of stored data.
+     * The size and hash of the stored state.
      *
-     * @param hash the hash that {@code quorumgate verify} and {@code Quorumgate-State-Hash} also have
+     * @param hash the state hash as reported by {@code quorumgate verify} and the {@code Quorumgate-State-Hash} header
      */
     public record Contents(long groups, long series, long hash) {
-        /** Returns the number of pushed series, as users see it. */
+        /** Returns the series count that is shown to users, which includes only pushed series. */
         public long pushedSeries() {
             return StateView.pushedSeries(series, groups);
         }
@@ -57,7 +57,7 @@ public record DirectorySummary(
         }
     }
 
-    /** Reads a directory that no process uses. */
+    /** Reads and summarizes a data directory, which must not be in use. */
     static DirectorySummary of(Path directory, DataDirectory.Identity identity) throws IOException {
         OfflineRaftStorage raft = OfflineRaftStorage.in(directory, identity.clusterId());
         OptionalLong snapshotIndex = raft.snapshots().stream()
@@ -83,7 +83,7 @@ public record DirectorySummary(
                 replay.faults());
     }
 
-    /** Returns why the directory may lack votes or data of its node. */
+    /** Returns the reasons why the directory may lack some of its node's votes or data. */
     private static List<String> missing(DataDirectory.Identity identity, OptionalLong term, LogPosition last) {
         List<String> missing = new ArrayList<>();
         if (!identity.founded()) {

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a data directory by a new one, and keeps the old one next to it, unchanged. A directory that cannot be moved, such as the root of a
- * volume, gets new content instead, and keeps the old one inside.
+ * Replaces a data directory with a new directory, and archives the original next to it, unchanged. If the directory
+ * cannot be moved, as with the root of a volume, its contents are replaced instead, and the archive is a subdirectory.
  */
 final class DirectorySwap {
     private static final DateTimeFormatter TIME =
@@ -29,12 +29,12 @@ final class DirectorySwap {
 
     private final Path directory;
 
-    /** Where the old and the new directory are kept. */
+    /** The directory that contains both the archived original and the staged replacement. */
     private final Path parent;
 
     private final Instant now;
 
-    /** Prepares the exchange of an existing directory. If it is a link, its target is exchanged. */
+    /** Prepares to swap an existing directory. If the path is a symbolic link, its target is swapped. */
     DirectorySwap(Path directory, Instant now) throws IOException {
         this.directory = directory.toRealPath();
         Path above = Objects.requireNonNullElse(this.directory.getParent(), this.directory);
@@ -47,7 +47,7 @@ final class DirectorySwap {
         return directory;
     }
 
-    /** Returns the path to which the directory will be moved. */
+    /** Returns the path to which the original directory will be moved. */
     Path copy() {
         return beside(COPY + TIME.format(now));
     }
@@ -61,7 +61,7 @@ final class DirectorySwap {
         return parent.resolve(directory.getFileName() + suffix);
     }
 
-    /** Returns the old directory that was moved aside when {@code directory} was last exchanged, if there is one. */
+    /** Returns the original directory that the latest swap of {@code directory} archived, if any. */
     static Optional<Path> copyOf(Path directory) throws IOException {
         return copyIn(directory.toAbsolutePath().normalize().getParent(), directory);
     }
@@ -76,7 +76,7 @@ final class DirectorySwap {
         }
     }
 
-    /** Refuses an exchange that was done before. */
+    /** Throws if the directory archived by an earlier recovery still exists. */
     void requireFirst() throws IOException {
         Optional<Path> before = copyIn(parent, directory);
         if (before.isPresent() && Files.exists(DataLayout.raft(before.get()))) {
@@ -89,7 +89,7 @@ final class DirectorySwap {
         }
     }
 
-    /** Exchanges the directories, or leaves the old one in its place. */
+    /** Swaps the directories. On failure, the original stays in place. */
     void run() throws IOException {
         if (parent.equals(directory)) {
             exchangeContent();
@@ -108,7 +108,10 @@ final class DirectorySwap {
         }
     }
 
-    /** In this order, the directory never looks empty or complete before the end. So a node refuses to start after an interruption. */
+    /**
+     * Swaps the contents of a directory that cannot be moved. The steps are ordered so that the directory looks neither
+     * empty nor complete until the end, which keeps a node from starting after an interrupted swap.
+     */
     private void exchangeContent() throws IOException {
         Files.createDirectory(copy());
         boolean isEmptied = false;
@@ -139,7 +142,7 @@ final class DirectorySwap {
         }
     }
 
-    /** Syncs the exchange to disk. */
+    /** Makes the swap durable by syncing the parent directory. */
     void sync() throws IOException {
         DurableFile.sync(parent);
     }

@@ -19,12 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The data that a node would have if all entries of its log were committed. It is created like at a start of the node: from the
- * newest usable snapshot and the log after it. Commands that cannot be applied are skipped and listed. Neither the snapshots
- * nor the log change.
+ * Rebuilds the state that a stopped node would have if all its log entries were committed. Like a starting node, it
+ * loads the newest usable snapshot and applies the subsequent entries. Commands that cannot be applied are skipped and
+ * reported. The snapshots and the log are not modified.
  */
 final class LogReplay implements OfflineLog.Entries {
-    /** A check writes and loads the whole state, so it is too slow for each entry. */
+    /**
+     * The number of entries between checks that the state can be saved and reloaded. The check is too slow to run after
+     * every entry.
+     */
     private static final int ENTRIES_PER_CHECK = 64;
 
     private final TemporaryStore store;
@@ -43,16 +46,18 @@ final class LogReplay implements OfflineLog.Entries {
     }
 
     /**
-     * Reads all data.
+     * Replays the Raft log on top of the newest usable snapshot.
      *
-     * @throws IOException if that is impossible, for example because an entry has a newer format, or because a snapshot cannot be
-     *     read for another reason than damage; the message has the reason
+     * @throws IOException if the replay is impossible, for example because an entry has a newer format, or a snapshot
+     *     is unreadable for a reason other than corruption; the message gives the reason
      */
     static LogReplay of(OfflineRaftStorage raft, String clusterId) throws IOException {
         return new LogReplay(new TemporaryStore(raft.live(), clusterId), view -> {}, 1).read(raft);
     }
 
-    /** Like {@link #of}, and also skips the commands that leave a state that cannot be stored and loaded again. */
+    /**
+     * Replays the log like {@link #of}, but also skips commands that produce a state that cannot be saved and reloaded.
+     */
     static LogReplay storable(OfflineRaftStorage raft, String clusterId) throws IOException {
         LogReplay replay = of(raft, clusterId);
         TemporaryStore store = replay.store;
@@ -62,7 +67,7 @@ final class LogReplay implements OfflineLog.Entries {
         } catch (CorruptStoreException | RuntimeException | StackOverflowError | AssertionError e) {
             return new LogReplay(store, view -> store.reload(() -> view), ENTRIES_PER_CHECK).read(raft);
         } catch (IOException e) {
-            return of(raft, clusterId); // a nearly full disk must not prevent a plan; a recovery checks what it writes
+            return of(raft, clusterId); // a nearly full disk must not prevent a plan; a recovery verifies its output
         }
     }
 
@@ -94,7 +99,7 @@ final class LogReplay implements OfflineLog.Entries {
             } catch (RuntimeException | StackOverflowError | AssertionError e) {
                 damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e);
             } catch (NewerFormatException e) {
-                throw e; // an older snapshot would only be a guess about the data of a newer version
+                throw e; // an older snapshot would only be a guess at what the newer version stored
             } catch (IOException e) {
                 throw new IOException(
                         "cannot read snapshot '" + snapshot.path() + "': " + FileFailure.describe(e)
@@ -104,7 +109,10 @@ final class LogReplay implements OfflineLog.Entries {
         }
     }
 
-    /** RocksDB treats a directory without its main files as a new and empty store. */
+    /**
+     * Checks that the loaded state has the snapshot's log index, because RocksDB opens a directory that lacks its main
+     * files as a new, empty store.
+     */
     private static void requireIndex(SnapshotDirectory snapshot, StateView groups) throws CorruptStoreException {
         if (groups.position().appliedIndex() != snapshot.at().index()) {
             throw new CorruptStoreException(
@@ -116,27 +124,27 @@ final class LogReplay implements OfflineLog.Entries {
         return executor.faults(groups, Instant.now());
     }
 
-    /** Returns the data as of {@link #last}. */
+    /** Returns the state as of the last readable log entry. */
     StateView groups() {
         return groups;
     }
 
-    /** Returns the last readable entry. */
+    /** Returns the position of the last readable log entry. */
     LogPosition last() {
         return last;
     }
 
-    /** Returns the members according to the last entry that has a configuration. */
+    /** Returns the cluster membership from the latest configuration entry. */
     ClusterConfiguration configuration() {
         return configuration;
     }
 
-    /** Returns a sentence for each thing that is damaged or missing. */
+    /** Returns one message for each corrupt or missing part of the snapshots and the log. */
     List<String> damage() {
         return List.copyOf(damage);
     }
 
-    /** Writes all data to {@code target}, which must not exist. */
+    /** Writes the replayed state as a snapshot to {@code target}, which must not exist. */
     void checkpoint(Path target) throws IOException {
         store.checkpoint(groups, last.term(), target);
     }

@@ -17,8 +17,9 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 
 /**
- * Executes a {@link RecoveryPlan}. The best directory is written to a backup file, a new directory is restored from that file next to
- * it, and the two are exchanged at the end. Until then, the old directory does not change. Nothing of it is ever deleted.
+ * Executes a {@link RecoveryPlan}: writes the most up-to-date data directory to a backup file, restores that file into
+ * a new directory, and finally swaps the two directories. The original is unchanged until the swap, and is never
+ * deleted.
  */
 public final class Recovery {
     private final RecoveryPlan plan;
@@ -27,9 +28,9 @@ public final class Recovery {
     private final Instant now;
 
     /**
-     * Creates a recovery. The directories of {@code plan} must remain locked while it is used.
+     * Creates a recovery. The plan's directories must stay locked while the recovery is in use.
      *
-     * @param version version of this program
+     * @param version the Quorumgate version to record in the backup file
      */
     public Recovery(RecoveryPlan plan, String version, Instant now) throws IOException {
         this.plan = plan;
@@ -38,16 +39,16 @@ public final class Recovery {
         this.now = now;
     }
 
-    /** Selects how the new directory is restored, which also determines the members of the new cluster. */
+    /** Creates the restorer for the new data directory, and thereby determines the new cluster's members. */
     public interface Restoring {
         BackupRestorer of(Path file, Path storage) throws IOException;
     }
 
     /**
-     * The result.
+     * The result of a completed recovery.
      *
      * @param file the backup file, from which further members can be restored
-     * @param copy the old directory, unchanged
+     * @param copy the new location of the unchanged original directory
      */
     public record Done(Path file, Path copy, BackupRestorer restore) {}
 
@@ -67,24 +68,24 @@ public final class Recovery {
     }
 
     /**
-     * Checks that there is data to recover, and that this was not done before.
+     * Checks that the directory has data to recover, and has not already been recovered.
      *
-     * @throws RefusedForSafetyException otherwise
+     * @throws RefusedForSafetyException if either check fails
      */
     public void requirePossible() throws IOException {
         if (plan.last().equals(LogPosition.START)) {
             throw new RefusedForSafetyException("'" + directory() + "' has no data for a new cluster: "
                     + String.join("; ", plan.best().damage()));
         }
-        if (plan.best().faults().isEmpty()) { // otherwise a client may have repeated its request after a recovery
+        if (plan.best().faults().isEmpty()) { // a fault can recur if a client retries its request after a recovery
             exchange.requireFirst();
         }
     }
 
     /**
-     * Executes the complete recovery.
+     * Replaces the data directory with the recovered directory of a new cluster.
      *
-     * @throws RefusedForSafetyException if it is impossible; nothing has changed then
+     * @throws RefusedForSafetyException if the recovery is not possible, in which case nothing has changed
      */
     public Done apply(Restoring restoring) throws IOException {
         requirePossible();

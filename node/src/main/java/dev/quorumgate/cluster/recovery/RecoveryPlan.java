@@ -12,14 +12,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The content of a possible new cluster, and the data that would be lost.
+ * Describes the cluster that a recovery would create from the surviving data directories, and the data that would be
+ * lost.
  *
- * @param surveys all directories, in the given order
- * @param best the directory with the longest log; if several are equally long, the one with the least to skip, then by the name of its node
- * @param configuration the members according to the best directory; if its configuration is damaged, according to the directory with
- *     the latest one
- * @param intact voters whose directory is there and undamaged; if voters are being exchanged, of those before and after the change
- * @param missing voters whose directory is missing or damaged
+ * @param surveys the summaries of all directories, in the order given
+ * @param best the directory with the most up-to-date log; ties are broken by the fewest skipped commands, then by node
+ *     name
+ * @param configuration the membership in the best directory or, if that directory is corrupt, the latest membership in
+ *     any directory
+ * @param intact the voters whose directories are present and intact; during a membership change, both old and new
+ *     voters count
+ * @param missing the voters whose directories are missing or corrupt
  */
 public record RecoveryPlan(
         List<DirectorySummary> surveys,
@@ -27,7 +30,7 @@ public record RecoveryPlan(
         ClusterConfiguration configuration,
         List<Member> intact,
         List<Member> missing) {
-    /** Creates a plan for one or more directories, each of another node. */
+    /** Creates a plan from one or more directories, each from a different node. */
     static RecoveryPlan of(List<DirectorySummary> surveys) throws RefusedForSafetyException {
         requireOneCluster(surveys);
         DirectorySummary best = surveys.stream()
@@ -36,7 +39,7 @@ public record RecoveryPlan(
                         .thenComparing(survey -> survey.identity().node(), Comparator.reverseOrder()))
                 .orElseThrow(() -> new RefusedForSafetyException("no data directory was given"));
         ClusterConfiguration configuration = best.damage().isEmpty()
-                ? best.configuration() // the others may have one that a leader could not commit
+                ? best.configuration() // other logs may end with an uncommitted configuration
                 : surveys.stream()
                         .map(DirectorySummary::configuration)
                         .max(Comparator.comparingLong(ClusterConfiguration::index))
@@ -72,7 +75,7 @@ public record RecoveryPlan(
         }
     }
 
-    /** Returns the last entry that the new cluster would have. */
+    /** Returns the position of the last log entry that the new cluster would have. */
     public LogPosition last() {
         return best.last();
     }
@@ -83,20 +86,23 @@ public record RecoveryPlan(
     }
 
     /**
-     * Returns whether no acknowledged entry can be missing. A majority had the entry, so at least one of the intact directories has
-     * it if every majority includes one of them. A log that is at least as long as one with an acknowledged entry has that entry
-     * as well; elections rely on the same rule.
+     * Returns whether the recovery is guaranteed to keep every acknowledged entry. A quorum stored each such entry, so
+     * this holds if every possible quorum includes an intact directory. As in Raft elections, the most up-to-date log
+     * then contains all acknowledged entries.
      */
     public boolean holdsAllAcknowledged() {
         return !configuration.voters().isEmpty() && configuration.isInEachMajority(intactIds());
     }
 
-    /** Returns whether it is sufficient to start the nodes of these directories. */
+    /** Returns whether starting the nodes of the given directories would restore the quorum without a recovery. */
     public boolean isMajorityHere() {
         return isMajority(startable());
     }
 
-    /** Returns the intact voters that can apply their logs. There are none if they would receive an entry that fails. */
+    /**
+     * Returns the intact voters that can apply their logs. The set is empty if the most up-to-date log has a failing
+     * entry, which all voters would receive.
+     */
     Set<NodeId> startable() {
         return surveys.stream()
                 .filter(survey -> survey.faults().isEmpty() && best.faults().isEmpty())
@@ -105,7 +111,7 @@ public record RecoveryPlan(
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether these members are a majority of the voters; false if the voters are unknown. */
+    /** Returns whether the given members form a quorum, or false if the voters are unknown. */
     boolean isMajority(Set<NodeId> members) {
         return !configuration.voters().isEmpty() && configuration.isMajority(members);
     }
@@ -114,7 +120,7 @@ public record RecoveryPlan(
         return intact.stream().map(Member::id).collect(Collectors.toSet());
     }
 
-    /** Returns a sentence about the data that would be lost. */
+    /** Returns a human-readable description of the data that the recovery would lose. */
     public String loss() {
         int skipped = best.faults().skipped().size();
         return skipped == 0

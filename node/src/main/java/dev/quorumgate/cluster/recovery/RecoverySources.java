@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Data directories of a cluster that has lost its majority. They are locked until this object is closed. */
+/**
+ * The surviving data directories of a cluster that has lost its quorum. They stay locked until this object is closed.
+ */
 public final class RecoverySources implements Closeable {
     private final List<DataDirectory> directories;
 
@@ -20,10 +22,10 @@ public final class RecoverySources implements Closeable {
     }
 
     /**
-     * Locks the directories.
+     * Locks the given data directories.
      *
-     * @throws RefusedForSafetyException if one is in use
-     * @throws IOException if one is missing or not writable
+     * @throws RefusedForSafetyException if a directory is in use
+     * @throws IOException if a directory is missing or not writable
      */
     public static RecoverySources take(List<Path> paths) throws IOException {
         List<DataDirectory> taken = new ArrayList<>();
@@ -70,10 +72,10 @@ public final class RecoverySources implements Closeable {
     }
 
     /**
-     * Reads the directories, and creates a plan.
+     * Reads the data directories, and creates a recovery plan.
      *
-     * @throws RefusedForSafetyException if they belong to different clusters
-     * @throws IOException if one cannot be read at all; the message has the directory and the reason
+     * @throws RefusedForSafetyException if the directories belong to different clusters
+     * @throws IOException if a directory cannot be read at all; the message gives the directory and the reason
      */
     public RecoveryPlan plan() throws IOException {
         List<DirectorySummary> surveys = new ArrayList<>();
@@ -87,7 +89,7 @@ public final class RecoverySources implements Closeable {
         return RecoveryPlan.of(surveys);
     }
 
-    /** Returns the flags of the last start of a directory's node. */
+    /** Returns the command line with which the directory's node was last started. */
     public ServeCommandLine lastStart(DirectorySummary survey) throws IOException {
         for (DataDirectory directory : directories) {
             if (directory.path().equals(survey.directory())) {

@@ -2,7 +2,10 @@ package dev.quorumgate.cluster.recovery;
 
 import java.io.IOException;
 
-/** An operation was refused because it could destroy data. Nothing has changed. The message has advice. */
+/**
+ * Thrown when an operation is rejected because it could destroy data. Nothing has been changed, and the message tells
+ * the operator what to do.
+ */
 public final class RefusedForSafetyException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -9,33 +9,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The voters of a cluster that are still running. A new cluster next to a running one would accept pushes that the other one
- * never receives.
+ * The result of probing which of a cluster's voters are still running. Recovering a running cluster would cause a split
+ * brain: the new cluster would accept pushes that the old cluster never receives.
  *
- * @param responses one answer for each voter
- * @param leader the leader that a majority has just confirmed; empty if there is none
+ * @param responses one probe result per voter
+ * @param leader the leader that a quorum has just confirmed, or empty if there is none
  */
 public record RunningVoters(List<Response> responses, String leader) {
     public RunningVoters {
         responses = List.copyOf(responses);
     }
 
-    /** The reaction of a voter. */
+    /** How a voter reacted to the probe of its admin port. */
     public enum Kind {
         /** The voter is a member of this cluster, and is running. */
         ANSWERS,
-        /** Its port is open, but it cannot be asked. It may be the member. */
+        /** The voter's port is open, but cannot be queried. The listening process may be the voter. */
         LISTENS,
         SILENT
     }
 
     /**
-     * The answer of one voter.
+     * The result of probing one voter.
      *
-     * @param detail why there is no answer; empty if there is one
+     * @param detail the reason why the voter did not respond, or empty if it responded
      */
     public record Response(Member voter, Kind kind, String detail) {
-        /** Returns a text for people. */
+        /** Returns a human-readable description of the probe result, to follow the voter's name. */
         public String text() {
             return switch (kind) {
                 case ANSWERS -> "answers";
@@ -45,7 +45,6 @@ public record RunningVoters(List<Response> responses, String leader) {
         }
     }
 
-    /** Returns the voters that are running. */
     public List<Member> answering() {
         return responses.stream()
                 .filter(response -> response.kind() == Kind.ANSWERS)
@@ -53,7 +52,7 @@ public record RunningVoters(List<Response> responses, String leader) {
                 .toList();
     }
 
-    /** Returns why no new cluster is needed, and what to do instead; empty if a new cluster is needed. */
+    /** Returns the reason not to recover and what to do instead, or empty if a new cluster is needed. */
     public Optional<String> objection(RecoveryPlan plan) {
         if (!plan.best().faults().isEmpty() && leader.isEmpty() && !reasons().isEmpty()) {
             return Optional.of("not all nodes are stopped: " + reasons()

@@ -6,17 +6,20 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A part of a log entry that a recovery leaves out.
+ * A command, or a log entry's timestamp, that a recovery skips because it cannot be applied.
  *
- * @param time when the leader appended the entry
- * @param kind the kind of command, or {@link #ENTRY_TIME}
- * @param groups the grouping keys of the command, or its selector
- * @param source address of the client; empty if the command does not have it
- * @param users the names of the client
+ * @param time the time at which the leader appended the entry
+ * @param kind the command type, or {@link #ENTRY_TIME}
+ * @param groups the command's grouping keys, or its selector
+ * @param source the client's address, or empty if the command does not record it
+ * @param users the client's user names
  */
 public record SkippedCommand(
         long index, Instant time, String kind, List<String> groups, String source, List<String> users, String error) {
-    /** The entry fails even without commands, and is applied at the time of the entry before it. */
+    /**
+     * The kind reported for an entry that fails even without its commands, and is applied with the previous entry's
+     * timestamp instead.
+     */
     static final String ENTRY_TIME = "entry_time";
 
     static SkippedCommand of(Batch entry, String kind, Throwable fault) {
@@ -41,7 +44,7 @@ public record SkippedCommand(
 
     private record Subject(String kind, List<?> groups, String source) {}
 
-    /** The kinds have their names from {@code log_entry.proto}. */
+    /** Extracts the type, groups and client address from a command. The type names match {@code log_entry.proto}. */
     private static final class Subjects implements Command.Cases<Subject> {
         @Override
         public Subject push(Command.Push command) {

@@ -18,21 +18,21 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Applies log entries, and skips the commands at which the state machine fails. That is a pure function, so a failed
- * attempt has no effect, and further attempts can find the command by bisection. For one thread.
+ * Applies log entries, and skips the commands that make the state machine fail. The state machine is a pure function,
+ * so a failed attempt has no effect, and the failing command can be found by bisection. Not thread-safe.
  */
 final class SkippingExecutor {
     private final BiFunction<StateView, Batch, StateTransition> stateMachine;
     private final Check check;
     private final List<SkippedCommand> skipped = new ArrayList<>();
 
-    /** A further condition for the result of an entry. */
+    /** An additional validation of the state that results from applying log entries. */
     interface Check {
-        /** Throws {@link CorruptStoreException} or an unchecked exception if the view is at fault. */
+        /** Throws {@link CorruptStoreException} or an unchecked exception if the state view is invalid. */
         void accept(StateView view) throws IOException;
     }
 
-    /** An attempt has failed because of a bug, which is the cause. */
+    /** Wraps the failure that a bug caused while entries were applied or validated. */
     private static final class BugException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -51,9 +51,9 @@ final class SkippingExecutor {
     }
 
     /**
-     * Returns the view after the entries. If nothing fails, only that view is checked.
+     * Applies the entries, and returns the resulting state view. If nothing fails, only the final view is validated.
      *
-     * @throws IOException if an entry fails whatever is skipped, or the disk fails
+     * @throws IOException if an entry fails no matter which commands are skipped, or the disk fails
      */
     StateView apply(StateView view, List<Batch> entries) throws IOException {
         if (entries.isEmpty()) {
@@ -69,12 +69,15 @@ final class SkippingExecutor {
         }
     }
 
-    /** Adds a command that was left out before its entry came here. */
+    /** Records a command that the caller has already removed from its entry. */
     void add(SkippedCommand command) {
         skipped.add(command);
     }
 
-    /** Returns the skipped commands. If there are any, it also tries the work that a leader would begin with. */
+    /**
+     * Returns the skipped commands. If there are any, also dry-runs the first entry that a new leader would append, and
+     * reports its failure.
+     */
     ApplyFaults faults(StateView last, Instant now) throws IOException {
         if (skipped.isEmpty()) {
             return ApplyFaults.NONE;
@@ -90,7 +93,7 @@ final class SkippingExecutor {
         Batch rest = entry;
         Optional<Throwable> withoutCommands = faultOf(view, firstCommands(entry, 0));
         if (withoutCommands.isPresent()) {
-            // Each entry drops old trash and idempotency keys. They do not age while the time stands still.
+            // Every entry expires old trash and idempotency keys. With the previous timestamp, nothing ages.
             rest = changed(entry, view.position().timeNanos(), entry.commands());
             skipped.add(SkippedCommand.of(entry, SkippedCommand.ENTRY_TIME, withoutCommands.get()));
         }
@@ -130,7 +133,10 @@ final class SkippingExecutor {
         return high;
     }
 
-    /** Later entries name deletions and views by their sequence numbers, so these must not shift. */
+    /**
+     * Applies {@code count} no-ops to use up the sequence numbers of skipped commands. The numbers must not shift,
+     * because later entries use them to refer to deletions and state views.
+     */
     private StateView useSequenceNumbers(StateView view, Batch entry, int count) throws BugException, IOException {
         Batch filler = new Batch(
                 entry.index(),
@@ -160,7 +166,10 @@ final class SkippingExecutor {
         }
     }
 
-    /** A lack of memory or a missing class is no fault of a command, so these errors end the recovery. */
+    /**
+     * Applies the entries and validates the result. Out-of-memory and missing-class errors are not a command's fault,
+     * so they propagate and abort the recovery.
+     */
     private StateView attempt(StateView view, List<Batch> entries) throws BugException, IOException {
         try {
             StateView next = view;

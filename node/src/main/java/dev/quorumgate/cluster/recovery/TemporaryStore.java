@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads and writes views in the directory of the open database, which each start of a node creates again. It is deleted after each use. */
+/**
+ * Loads and saves state views through a temporary database, which is deleted after each use. The database is created in
+ * {@code live/}, which a node recreates at every startup anyway.
+ */
 final class TemporaryStore {
     private final Path live;
     private final String clusterId;
@@ -36,7 +39,10 @@ final class TemporaryStore {
         }
     }
 
-    /** Writes a view and loads it again. If the supplier gives the view up, the heap need not hold both. */
+    /**
+     * Saves a state view and loads it again. If the supplier drops its reference to the view, the heap need not hold
+     * both copies.
+     */
     StateView reload(Supplier<StateView> view) throws IOException {
         Path snapshot = live.resolveSibling("recovering");
         WorkingCopy.delete(snapshot);

@@ -1,6 +1,6 @@
 /**
- * Operations on data directories while no node uses them: checks of backup files, new directories from backup files, and
- * recovery after the loss of a majority. {@code docs/internals/recovery.md} has the reasons. Start at
+ * Offline operations on data directories: verifying and restoring backup files, and recovering from a loss of quorum.
+ * {@code docs/internals/recovery.md} explains the design. Start at
  * {@link dev.quorumgate.cluster.recovery.BackupRestorer}.
  */
 @NullMarked

@@ -6,18 +6,18 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Access to Raft and to the other members. Thread-safe. */
+/** Provides access to the local Raft state and to the other cluster members. Thread-safe. */
 public interface ClusterPeers {
     LocalState local();
 
     /**
-     * Requests a member's report. Fails if the member does not respond in time.
+     * Requests a member's status report. The future fails if the member does not respond in time.
      *
-     * @param term with 0, the member ignores {@code pushesRefused}
+     * @param term the term in which this node is the leader, or 0 to make the member ignore {@code pushesRefused}
      */
     CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout);
 
-    /** Appends an entry if all members read a higher format than the recorded one. */
+    /** Appends an empty entry if all members support a higher log format than the log has recorded. */
     void recordFormat();
 
     CompletableFuture<?> transferLeadership(NodeId next, Duration timeout);

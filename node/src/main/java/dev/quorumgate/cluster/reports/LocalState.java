@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * This node's state, which stays the same throughout a decision.
+ * An immutable snapshot of this node's state, so that the inputs of a decision do not change while it is made.
  *
- * @param leaderTerm the term in which this node leads; 0 if it does not
+ * @param leaderTerm the term in which this node is the leader, or 0 if it is not the leader
  * @param recordedFormat the highest log format of the applied entries
- * @param timeAhead by how much the time of the latest entry is ahead of this node's clock; usually negative
- * @param quota the quota for the tables in the latest entry
+ * @param timeAhead how far the latest entry's timestamp is ahead of this node's clock; usually negative
+ * @param quota the table quota recorded in the latest entry
  */
 public record LocalState(
         NodeId self,

@@ -12,8 +12,10 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * The table of the other members. A row lasts as long as its membership, and each reader decides which age of a report it accepts.
- * Thread-safe. It must not call Ratis, because the health watch needs its lock while the disk hangs.
+ * Stores the latest status report and the reachability of each other member. A member's row is kept until it leaves the
+ * cluster, so each reader decides how old a report may be.
+ *
+ * <p>Thread-safe. This class must not call Ratis, because the health monitor needs its lock even while the disk hangs.
  */
 public final class MemberReports {
     private final LongSupplier nanos;
@@ -29,7 +31,11 @@ public final class MemberReports {
         boolean responses;
     }
 
-    /** @param nanos a monotonic clock */
+    /**
+     * Creates an empty table.
+     *
+     * @param nanos a monotonic clock, in nanoseconds
+     */
     public MemberReports(LongSupplier nanos) {
         this.nanos = nanos;
     }
@@ -40,7 +46,7 @@ public final class MemberReports {
             row.exitReason = Optional.empty();
         }
         row.responses = true;
-        // Responses can overtake each other.
+        // Responses can arrive out of order.
         row.last = row.last
                 .filter(last -> last.askedNanos() - response.askedNanos() > 0)
                 .or(() -> Optional.of(response));
@@ -61,18 +67,18 @@ public final class MemberReports {
         row(member).exitReason = Optional.of(reason);
     }
 
-    /** Records a request from a member that knows no leader. */
+    /** Records a poll from a member that has no known leader. */
     public synchronized void askedWithoutLeader(NodeId member) {
         row(member).leaderlessNanos = OptionalLong.of(now());
     }
 
-    /** Returns the last problem that a member has reported, for the time in which it is silent. */
+    /** Returns the exit reason or impairment that a member last reported, which may explain why it is unreachable. */
     public synchronized Optional<String> lastProblem(NodeId member) {
         Row row = row(member);
         return row.exitReason.or(() -> row.last.flatMap(last -> last.report().impairedBecause()));
     }
 
-    /** Returns a row for each member except this node. */
+    /** Returns the current status of every member except this node. */
     public synchronized List<MemberStatus> snapshot(ClusterConfiguration members, NodeId self) {
         return members.all().stream()
                 .filter(member -> !member.id().equals(self))

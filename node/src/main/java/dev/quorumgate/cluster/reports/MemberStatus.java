@@ -8,13 +8,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What this node knows about another member at the time {@code nowNanos}. All nanoseconds are monotonic.
+ * What this node knows about another member at the time {@code nowNanos}. All nanosecond values come from a monotonic
+ * clock.
  *
- * @param unansweredNanos when the last failed request was sent
- * @param steadySinceNanos when a request last failed, or else when the row was created
- * @param responses whether the latest request succeeded, which shows a working link
- * @param silence the time since it last reported that Raft was running, or else since the first request ended; empty before that
- * @param isLeaderless whether it has recently polled this node without knowing a leader
+ * @param unansweredNanos the time at which the last failed request was sent
+ * @param steadySinceNanos the time at which a request last failed or, if none has, at which tracking started
+ * @param responses true if the latest request succeeded, which shows that the link works
+ * @param silence the time since the member last reported that Raft was running or, if it never has, since the first
+ *     request completed; empty until then
+ * @param isLeaderless true if the member has recently polled this node without knowing a leader
  */
 public record MemberStatus(
         Member member,
@@ -26,7 +28,10 @@ public record MemberStatus(
         boolean responses,
         Optional<Duration> silence,
         boolean isLeaderless) {
-    /** Members poll each other once a second, and a single late response does not matter. */
+    /**
+     * The maximum age of a recent report. Members poll each other once per second, so this tolerates a single late
+     * response.
+     */
     public static final Duration RECENT = Duration.ofSeconds(3);
 
     public record Response(NodeReport report, Instant askedAt, long askedNanos, long answeredNanos) {
@@ -44,7 +49,7 @@ public record MemberStatus(
         return within(RECENT);
     }
 
-    /** The last report, unless it was requested before the given time. */
+    /** Returns the member's last report, or empty if it was requested before the given time. */
     public Optional<NodeReport> askedSince(long nanos) {
         return last.filter(response -> response.askedNanos - nanos >= 0).map(Response::report);
     }
@@ -53,7 +58,10 @@ public record MemberStatus(
         return unansweredNanos.stream().anyMatch(asked -> asked - nanos >= 0);
     }
 
-    /** Whether Raft has recently been running on the member. A member also responds while it starts. */
+    /**
+     * Returns whether the member has recently reported that Raft is running. A response alone is not enough, because
+     * members also respond during startup.
+     */
     public boolean isRunning() {
         return recent().filter(NodeReport::isRunning).isPresent();
     }

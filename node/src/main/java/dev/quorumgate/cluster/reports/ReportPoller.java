@@ -10,15 +10,19 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Requests the reports of all other members, and records the results. Every node polls, so it knows the others' health and addresses
- * before it needs them, and a node that has lost its disk learns that it is a member. Runs on the given thread.
+ * Polls all other members for their status reports, and records the results. Every node polls, so that it knows its
+ * peers' health and addresses before it needs them, and so that a node that has lost its disk learns that it is a
+ * member. Runs on the given single-threaded executor.
  */
 public final class ReportPoller {
     public static final long PERIOD_MILLIS = 1000;
     private static final Duration TIMEOUT = Duration.ofMillis(900);
 
     public interface Listener {
-        /** Runs before each poll and after each result. Returns whether this node leads and refuses pushes. */
+        /**
+         * Handles the current member statuses, before each poll and after each result. Returns whether this node is the
+         * leader and is rejecting pushes.
+         */
         boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> fresh);
     }
 
@@ -49,7 +53,7 @@ public final class ReportPoller {
         List<MemberStatus> others = reports.snapshot(local.members(), local.self());
         boolean refusedBefore = refusesPushes;
         refusesPushes = listener.update(local, others, fresh);
-        // A changed refusal cannot wait: a voter with a full disk stops unless it knows that pushes are refused.
+        // Announce a change immediately: a voter with a full disk stops unless it knows that pushes are rejected.
         if (isPollDue || refusesPushes != refusedBefore || local.leaderTerm() != polledTerm) {
             polledTerm = local.leaderTerm();
             others.forEach(other -> ask(other.member(), other.isVoter() ? local.leaderTerm() : 0));
@@ -62,7 +66,7 @@ public final class ReportPoller {
         Futures.whenDone(peers.ask(member, refusesPushes && term > 0, term, TIMEOUT), (report, failure) -> {
             Optional<MemberStatus.Response> response = Optional.ofNullable(report)
                     .map(each -> new MemberStatus.Response(each, askedAt, askedNanos, reports.now()));
-            // Recorded on this thread, because the poller's own may be waiting for Ratis.
+            // Record on the callback thread, because the poller's thread may be blocked in Ratis.
             response.ifPresentOrElse(
                     each -> reports.answered(member.id(), each), () -> reports.failed(member.id(), askedNanos));
             thread.execute(() -> update(false, response));

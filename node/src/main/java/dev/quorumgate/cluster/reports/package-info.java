@@ -1,4 +1,4 @@
-/** The table of the other members and their reports, and the polling that fills it. Start at {@code MemberReports}. */
+/** Polls and stores the status reports of the other cluster members. Start at {@code MemberReports}. */
 @NullMarked
 package dev.quorumgate.cluster.reports;
 

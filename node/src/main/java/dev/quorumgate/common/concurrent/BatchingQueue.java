@@ -5,9 +5,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Collects items for a thread that wants to wake up only when there are enough of them. Thread-safe.
+ * A queue that wakes its consumer only when a requested number of items has accumulated. Thread-safe.
  *
- * <p>With 64 busy clients, this saves about 10 µs against a wake-up for each command, which is 5 % of a push.
+ * <p>With 64 busy clients, this saves about 10 µs compared with one wake-up per command, which is 5 % of the cost of a
+ * push.
  */
 public final class BatchingQueue<T> {
     private final List<T> items = new ArrayList<>();
@@ -15,7 +16,11 @@ public final class BatchingQueue<T> {
     private int wanted = 1;
     private boolean isClosed;
 
-    /** @param wake is called once for each {@link #wakeAt}, and for the very first item; it must not block */
+    /**
+     * Creates an empty queue.
+     *
+     * @param wake wakes the consumer; called for the very first item, and then once per {@link #wakeAt}. Must not block
+     */
     public BatchingQueue(Runnable wake) {
         this.wake = wake;
     }
@@ -32,7 +37,7 @@ public final class BatchingQueue<T> {
         return true;
     }
 
-    /** Asks to be woken when there are {@code count} items, which may be at once. */
+    /** Requests one wake-up as soon as the queue holds {@code count} items, which may be immediately. */
     public void wakeAt(int count) {
         synchronized (this) {
             wanted = count;
@@ -46,7 +51,7 @@ public final class BatchingQueue<T> {
         items.clear();
     }
 
-    /** Refuses further items. */
+    /** Makes the queue reject further items. */
     public synchronized void close() {
         isClosed = true;
     }

@@ -11,18 +11,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs short tasks in their order, on few threads of a large pool. Waking a thread for each request costs a tenth of the processor time of a
- * push. And in a burst, hundreds of busy threads would leave Raft no time for its heartbeats.
+ * Runs short tasks in submission order on a few threads of a large pool. Waking a thread per request would cost a tenth
+ * of a push's CPU time, and during a burst, hundreds of busy threads would starve the Raft heartbeats.
  *
- * <p>Tasks may still block, or take long. Such a task keeps its thread, and a new thread takes the next ones. Thread-safe.
+ * <p>A task may still block or run for long. It then keeps its thread, and a new thread takes over the queue.
+ * Thread-safe.
  */
 public final class CoalescingExecutor implements Executor {
     private static final long CHECK_MILLIS = 10;
 
-    /** A thread that sleeps is replaced when its task has taken this long. */
+    /** The task duration after which a waiting or sleeping worker is replaced. */
     static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** A busy thread gets more time. It may only be waiting for a processor, and then more threads would slow it down further. */
+    /**
+     * The task duration after which a runnable worker is replaced. The limit is generous because the worker may only be
+     * waiting for a CPU, and more threads would slow it down further.
+     */
     static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Executor pool;
@@ -33,7 +37,11 @@ public final class CoalescingExecutor implements Executor {
     private final List<Worker> workers = new ArrayList<>();
     private boolean isTimerSet;
 
-    /** @param timer runs an action on another thread after a delay */
+    /**
+     * Creates the executor.
+     *
+     * @param timer runs an action on another thread after a delay
+     */
     CoalescingExecutor(Executor pool, int workersMax, Executor timer, LongSupplier nanoTime) {
         this.pool = pool;
         this.workersMax = workersMax;
@@ -41,7 +49,7 @@ public final class CoalescingExecutor implements Executor {
         this.nanoTime = nanoTime;
     }
 
-    /** Uses one thread for each core. The pool must not run tasks on the calling thread. */
+    /** Returns an executor with one worker per core. The pool must not run tasks on the calling thread. */
     public static CoalescingExecutor of(Executor pool) {
         return new CoalescingExecutor(
                 pool,
@@ -58,7 +66,10 @@ public final class CoalescingExecutor implements Executor {
         startWorker();
     }
 
-    /** Returns false if no task waits, or if there are enough workers. */
+    /**
+     * Starts a worker for the next queued task. Returns false if the queue is empty or the worker limit has been
+     * reached.
+     */
     private boolean startWorker() {
         Worker worker;
         Runnable first;
@@ -77,7 +88,7 @@ public final class CoalescingExecutor implements Executor {
             workers.add(worker);
             first = waiting.remove();
         }
-        // Outside the lock, because the new thread often takes over this processor.
+        // Outside the lock, because the new thread often preempts the current thread.
         pool.execute(() -> worker.work(first));
         return true;
     }
@@ -97,7 +108,10 @@ public final class CoalescingExecutor implements Executor {
         private volatile @Nullable Thread thread;
         private long taskBegun = nanoTime.getAsLong();
 
-        /** If a task throws, the pool logs that, and this worker is replaced like a stuck one. */
+        /**
+         * Runs tasks until the queue is empty or this worker is replaced. If a task throws, the pool logs the
+         * exception, and this worker is replaced as if it were stuck.
+         */
         void work(Runnable first) {
             thread = Thread.currentThread();
             for (Runnable task = first; task != null; task = next()) {

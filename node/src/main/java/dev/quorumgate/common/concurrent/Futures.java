@@ -8,14 +8,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Helpers for the ends of chains of futures. */
+/** Utilities for handling the completion and failure of futures. */
 public final class Futures {
     private static final Logger logger = LoggerFactory.getLogger(Futures.class);
 
     private Futures() {}
 
-    /** Calls {@code action} with the result or the failure, and logs its exceptions, which would be lost otherwise. */
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows
+    /**
+     * Calls {@code action} with the future's result or failure, and logs any exception from the action, which would
+     * otherwise be lost.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // this is the last stage
     public static <T> void whenDone(
             CompletableFuture<T> future, BiConsumer<? super @Nullable T, ? super @Nullable Throwable> action) {
         future.whenComplete((result, failure) -> {
@@ -27,7 +30,7 @@ public final class Futures {
         });
     }
 
-    /** The failure of a future, without the exceptions that futures add around it. */
+    /** Returns the failure without its {@link CompletionException} and {@link ExecutionException} wrappers. */
     public static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -37,7 +40,6 @@ public final class Futures {
         return cause;
     }
 
-    /** The root cause. */
     public static Throwable root(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {

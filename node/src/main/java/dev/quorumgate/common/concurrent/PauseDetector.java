@@ -5,8 +5,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects pauses of this process for longer than a second, by a signal or with the whole machine. Requests that are read
- * right after a pause may have waited in its sockets all that time, and their senders may have given up. Thread-safe.
+ * Detects that this process was paused for more than a second, by a signal or because the machine was suspended.
+ * Requests that are read right after a pause may have waited in socket buffers throughout, and their senders may have
+ * given up. Thread-safe.
  */
 public final class PauseDetector {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
@@ -18,9 +19,7 @@ public final class PauseDetector {
     private SuspendAwareInstant lastLook;
     private @Nullable SuspendAwareInstant end;
 
-    /**
-     * @param clock returns the current moment; a watch with a given clock checks only when it is asked
-     */
+    /** Creates a detector without a background thread, which reads the clock only when queried. */
     public PauseDetector(Supplier<SuspendAwareInstant> clock) {
         this.clock = clock;
         this.lastLook = clock.get();
@@ -32,12 +31,15 @@ public final class PauseDetector {
         return watch;
     }
 
-    /** The watch that checks regularly for as long as the process runs. */
+    /** Returns the shared detector, which checks periodically for the lifetime of the process. */
     public static PauseDetector ofThisProcess() {
         return OF_THIS_PROCESS;
     }
 
-    /** Whether a pause ended within this time. This call also checks, so the result is right immediately after a pause. */
+    /**
+     * Returns whether a pause ended within the given time before now. Reads the clock first, so the result is correct
+     * immediately after a pause.
+     */
     public synchronized boolean endedWithin(Duration time) {
         SuspendAwareInstant now = check();
         return end != null && end.until(now).compareTo(time) <= 0;

@@ -6,31 +6,35 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
-/** A token bucket for each key. Only keys that were used recently take memory. Thread-safe. */
+/** A rate limiter with one token bucket per key. Only recently used keys take memory. Thread-safe. */
 public final class RateLimit {
-    /** Beyond this number, the key that was not used for longest starts again with a full bucket. */
+    /**
+     * The maximum number of tracked keys. The least recently used key is evicted, and starts again with a full bucket.
+     */
     private static final int KEYS_MAX = 1000;
 
     private final long nanosEach;
     private final long burstNanos;
     private final LongSupplier nanoTime;
 
-    /** When the bucket of each key is full again. */
+    /** The time at which each key's bucket will be full again. */
     private final Map<Object, Long> fullAt = new LinkedHashMap<>();
 
-    /** A bucket gains one token in each interval, and holds up to {@code burst} of them. */
+    /**
+     * Creates a limiter whose buckets refill by one token per {@code interval}, and hold up to {@code burst} tokens.
+     */
     public RateLimit(Duration interval, int burst, LongSupplier nanoTime) {
         this.nanosEach = interval.toNanos();
         this.burstNanos = burst > Long.MAX_VALUE / nanosEach ? Long.MAX_VALUE : burst * nanosEach;
         this.nanoTime = nanoTime;
     }
 
-    /** Takes a token from the bucket of the callers without a key, if there is one. */
+    /** Takes a token from the default bucket, and returns false if the bucket is empty. */
     public boolean tryAcquire() {
         return tryAcquire(this);
     }
 
-    /** Takes a token from the bucket of this key, if there is one. */
+    /** Takes a token from the key's bucket, and returns false if the bucket is empty. */
     public synchronized boolean tryAcquire(Object key) {
         long now = nanoTime.getAsLong();
         long used = Math.max(0, Objects.requireNonNullElse(fullAt.remove(key), now) - now);

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that owns some mutable state. Other threads pass actions to it. After {@link #close}, it drops actions, except
- * those that were passed before and were due.
+ * Runs actions on one daemon thread, so that mutable state can be confined to that thread. After {@link #close}, only
+ * actions that were already submitted and due still run.
  */
 public final class SingleThreadExecutor implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(SingleThreadExecutor.class);
@@ -29,7 +29,7 @@ public final class SingleThreadExecutor implements Closeable {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Runs {@code action} soon; returns false after {@link #close}. */
+    /** Runs {@code action} asynchronously; returns false after {@link #close}. */
     public boolean run(Runnable action) {
         return later(0, action);
     }
@@ -40,7 +40,7 @@ public final class SingleThreadExecutor implements Closeable {
     }
 
     /** Runs {@code action} after a delay; returns false after {@link #close}. */
-    @SuppressWarnings("FutureReturnValueIgnored") // guarded() logs exceptions that the future would hide
+    @SuppressWarnings("FutureReturnValueIgnored") // the task logs the exceptions that the future would hide
     public boolean later(Duration delay, Runnable action) {
         try {
             executor.schedule(() -> guarded(action), delay.toNanos(), TimeUnit.NANOSECONDS)
@@ -51,14 +51,14 @@ public final class SingleThreadExecutor implements Closeable {
         }
     }
 
-    /** Runs {@code action} about once in each period, until {@link #close}. */
+    /** Runs {@code action} about once per period, until {@link #close}. */
     public void every(long millis, Runnable action) {
         every(() -> millis, action);
     }
 
     /**
-     * As above, with a period that is asked for after each run. Runs begin at multiples of the period, so that the timers of all threads
-     * wake an idle processor together.
+     * Runs {@code action} periodically, and reads the period again after each run. Runs are aligned to multiples of the
+     * period, so that the timers of all threads wake an idle CPU together.
      */
     public void every(LongSupplier millis, Runnable action) {
         long period = TimeUnit.MILLISECONDS.toNanos(millis.getAsLong());

@@ -1,4 +1,4 @@
-/** Helpers for futures, for threads that own state, and for time. */
+/** Concurrency utilities: futures, executors, rate limiting and time measurement. */
 @NullMarked
 package dev.quorumgate.common.concurrent;
 

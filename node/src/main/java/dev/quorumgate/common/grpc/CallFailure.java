@@ -6,10 +6,13 @@ import io.grpc.Status;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 
-/** Describes why a call to another node failed, for operators. */
+/** Turns a failed gRPC call to another node into a message for operators. */
 public final class CallFailure {
 
-    /** Two nodes that wait for each other quote each other's reasons, which would grow without end. */
+    /**
+     * Limits the message length, because two nodes that wait for each other quote each other's messages, which would
+     * grow without bound.
+     */
     private static final int REASON_LENGTH_MAX = 300;
 
     private CallFailure() {}
@@ -20,15 +23,15 @@ public final class CallFailure {
         }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
-                return String.valueOf(cause.getMessage()); // its own causes have only the words of the JDK
+                return String.valueOf(cause.getMessage()); // deeper causes have only the JDK's generic messages
             }
         }
-        // Netty writes the system call and its number before the message
+        // Netty prefixes the message with the system call and the error number.
         return String.valueOf(Futures.root(failure).getMessage())
                 .replaceFirst("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ", "");
     }
 
-    /** Like {@link #describe}, with the usual cause of that failure between new nodes. */
+    /** Describes a failure like {@link #describe}, but adds its typical cause in a newly set up cluster. */
     public static String explain(Throwable failure) {
         String text = describe(failure).lines().findFirst().orElse("");
         if (Futures.root(failure) instanceof UnknownHostException) {

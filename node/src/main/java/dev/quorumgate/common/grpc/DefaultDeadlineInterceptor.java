@@ -19,10 +19,10 @@ public final class DefaultDeadlineInterceptor implements ServerInterceptor {
     private final ScheduledExecutorService clock;
 
     /**
-     * Adds deadlines to a service.
+     * Creates the interceptor.
      *
-     * @param longer full names of the calls that may take longer than half a minute
-     * @param clock cancels calls after their deadline
+     * @param longer the timeouts that override the default of 30 seconds, by full method name
+     * @param clock the scheduler that cancels calls at their deadline
      */
     public DefaultDeadlineInterceptor(Map<String, Duration> longer, ScheduledExecutorService clock) {
         this.longer = Map.copyOf(longer);

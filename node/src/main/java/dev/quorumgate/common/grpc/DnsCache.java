@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last good addresses of one host. Members must find each other while DNS is down or slow, so a lookup runs in the background, and only a
- * successful one changes the addresses. Thread-safe.
+ * Caches the last successfully resolved addresses of one host. Members must find each other while DNS is down or slow,
+ * so lookups run in the background, and a failed lookup keeps the cached addresses. Thread-safe.
  */
 public final class DnsCache {
     private static final Logger logger = LoggerFactory.getLogger(DnsCache.class);
 
-    /** Ratis creates its channels itself, so all channels of the process share this table. */
+    /** The caches by host name. The map is static because Ratis creates its own channels, which must share it. */
     private static final Map<String, DnsCache> BY_HOST = new ConcurrentHashMap<>();
 
     private static final Executor LOOKUPS = Executors.newCachedThreadPool(task -> {
@@ -49,14 +49,16 @@ public final class DnsCache {
         this.lookups = lookups;
     }
 
-    /** Returns the addresses of the host in {@code HOST:PORT}. */
+    /** Returns the shared cache for the host in a {@code HOST:PORT} address. */
     public static DnsCache of(String address) {
         return BY_HOST.computeIfAbsent(
                 address.substring(0, address.lastIndexOf(':')),
                 host -> new DnsCache(host, InetAddress::getAllByName, LOOKUPS));
     }
 
-    /** Returns where {@code HOST:PORT} was found last; empty before the first successful lookup. */
+    /**
+     * Returns the cached socket addresses for {@code HOST:PORT}, or an empty list before the first successful lookup.
+     */
     public static List<InetSocketAddress> lastGood(String address) {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         return of(address).lastGood().stream()
@@ -68,12 +70,15 @@ public final class DnsCache {
         return addresses;
     }
 
-    /** Returns why the latest lookup has failed. */
+    /** Returns the failure of the latest lookup, or empty if it succeeded. */
     public Optional<UnknownHostException> failure() {
         return failure;
     }
 
-    /** Calls a listener now, after each change, and after each lookup that leaves no address. Returns the action that ends this. */
+    /**
+     * Registers a listener, starts a lookup, and returns an action that unregisters the listener. The listener is
+     * called immediately if addresses are cached, after each change, and after each lookup that leaves the cache empty.
+     */
     public Runnable follow(Runnable listener) {
         listeners.add(listener);
         if (!addresses.isEmpty()) {
@@ -83,7 +88,7 @@ public final class DnsCache {
         return () -> listeners.remove(listener);
     }
 
-    /** Begins a lookup, unless one is in progress. */
+    /** Starts a background lookup, unless a lookup is already in progress. */
     public void refresh() {
         if (isLookingUp.compareAndSet(false, true)) {
             lookups.execute(this::lookUp);

@@ -7,31 +7,37 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CancellationException;
 
 /**
- * The responses of one call. It sends them no faster than the receiver reads them, so only a few are in memory. Used by one
- * thread.
+ * The response stream of a gRPC call, with backpressure: responses are sent no faster than the client reads them, so
+ * only a few are in memory. Not thread-safe.
  */
 public final class FlowControlledStream<A> {
     private static final long CHECK_MILLIS = 1000;
 
     private final ServerCallStreamObserver<A> receiver;
-    /** The deadline of the call may differ from that of the receiver, which may have none. */
+    /**
+     * The call's server-side context. Its deadline may differ from the client's, and applies even if the client set
+     * none.
+     */
     private final Context call = Context.current();
 
     private final Object changes = new Object();
 
-    /** The caller has cancelled, or its deadline has passed. */
+    /** Thrown when the client has cancelled the call, or the call's deadline has passed. */
     public static final class NobodyListensException extends CancellationException {
         private static final long serialVersionUID = 1;
     }
 
-    /** Create it before the method that answers the call returns, because gRPC accepts handlers no later. */
+    /**
+     * Creates the stream. Must be called before the service method returns, because gRPC does not accept handlers
+     * afterwards.
+     */
     public FlowControlledStream(ServerCallStreamObserver<A> receiver) {
         this.receiver = receiver;
         receiver.setOnReadyHandler(this::wake);
         receiver.setOnCancelHandler(this::wake);
     }
 
-    /** Waits until the receiver can take another response. */
+    /** Sends a response, blocking until the client is ready to receive it. */
     public void send(A response) throws InterruptedException {
         synchronized (changes) {
             while (!receiver.isReady()) {
@@ -44,12 +50,12 @@ public final class FlowControlledStream<A> {
         receiver.onNext(response);
     }
 
-    /** Whether the caller has cancelled or its deadline has passed. */
+    /** Returns whether the client has cancelled the call, or the call's deadline has passed. */
     public boolean isAbandoned() {
         return receiver.isCancelled() || call.isCancelled();
     }
 
-    /** Ends a call that was interrupted by a {@link NobodyListensException}. */
+    /** Closes a call that was interrupted by a {@link NobodyListensException}. */
     public void abandon() {
         fail(Status.DEADLINE_EXCEEDED
                 .withDescription("the client did not read the response before the deadline")

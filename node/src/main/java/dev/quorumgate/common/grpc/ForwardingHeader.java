@@ -13,8 +13,8 @@ import io.grpc.stub.MetadataUtils;
 import java.util.function.Supplier;
 
 /**
- * Marks calls that a node forwards for a client, so that they are forwarded only once. Only the intended node answers them,
- * because its address may belong to another node by now.
+ * Tags the calls that a node forwards for a client, so that they are forwarded only once. A node rejects a call that
+ * was forwarded to a different node ID, because an address may have been reassigned.
  */
 public final class ForwardingHeader implements ServerInterceptor {
     private static final Metadata.Key<String> HEADER =
@@ -27,21 +27,25 @@ public final class ForwardingHeader implements ServerInterceptor {
 
     private final Supplier<String> self;
 
-    /** @param self the id of this node */
+    /**
+     * Creates the interceptor.
+     *
+     * @param self supplies this node's ID
+     */
     public ForwardingHeader(Supplier<String> self) {
         this.self = self;
     }
 
-    /** Whether another node forwarded the current call. */
+    /** Returns whether another node forwarded the current call. */
     public static boolean isForwarded() {
         return IS_FORWARDED.get();
     }
 
     /**
-     * The same channel for forwarded calls.
+     * Returns a channel that adds the forwarding headers to every call.
      *
-     * @param by id of the node that forwards the calls
-     * @param to id of the node that should answer
+     * @param by the ID of the forwarding node
+     * @param to the ID of the node that should respond
      */
     public static Channel marking(Channel channel, String by, String to) {
         Metadata headers = new Metadata();

@@ -11,8 +11,8 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 
 /**
- * TLS of the server, with a log line for each failed handshake. gRPC logs them only at debug level and without the address
- * of the client.
+ * A server-side TLS negotiator that logs failed handshakes. gRPC itself logs them only at debug level, and without the
+ * client's address.
  */
 final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** The name of the port in log lines. */
@@ -41,7 +41,7 @@ final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolN
         tls.close();
     }
 
-    /** Sits after the handshake in the pipeline, where its exceptions arrive. */
+    /** Logs handshake exceptions, which reach this handler because it follows the TLS handler in the Netty pipeline. */
     private final class HandshakeLogger extends ChannelInboundHandlerAdapter {
         private final ChannelHandler handshake;
 

@@ -9,20 +9,26 @@ import io.grpc.StatusOr;
 import java.net.URI;
 import java.util.List;
 
-/** Gives channels the {@link DnsCache}. A channel leaves its connection when the name moves to another address. */
+/**
+ * A gRPC name resolver backed by {@link DnsCache}. A channel drops its connection when the host name resolves to a
+ * different address.
+ */
 final class MemberNameResolver extends NameResolverProvider {
     private static final String SCHEME = "last-good-address";
     private static final MemberNameResolver INSTANCE = new MemberNameResolver();
 
     private MemberNameResolver() {}
 
-    /** Returns the target for a channel to {@code HOST:PORT}. */
+    /** Registers this resolver, and returns the gRPC target URI that uses it for {@code HOST:PORT}. */
     static String target(String address) {
         NameResolverRegistry.getDefaultRegistry().register(INSTANCE);
         return SCHEME + ":///" + escape(address);
     }
 
-    /** A target is a URI, whose path cannot contain the brackets and the zone of an IPv6 address. */
+    /**
+     * Percent-encodes the brackets and zone separator of an IPv6 address, which are not allowed in the path of a target
+     * URI.
+     */
     static String escape(String address) {
         return address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
     }
@@ -34,7 +40,7 @@ final class MemberNameResolver extends NameResolverProvider {
 
     @Override
     protected int priority() {
-        return 0; // other channels keep the default
+        return 0; // other channels keep the default resolver
     }
 
     @Override

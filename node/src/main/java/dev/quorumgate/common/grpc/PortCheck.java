@@ -8,24 +8,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Checks that a port accepts connections, which firewalls and wrong addresses prevent. Sends nothing. */
+/** Checks that a port accepts TCP connections, to detect firewalls and wrong addresses. Sends no data. */
 public final class PortCheck {
     private PortCheck() {}
 
-    /** Why there is no connection, and whether the lookup of the name is the cause. */
+    /** The reason why a connection failed, and whether DNS resolution was the cause. */
     public record Problem(String text, boolean isUnresolved) {}
 
     /**
-     * Why this machine cannot connect to the port; empty if it can.
+     * Returns the reason why this machine cannot connect to the address, or empty if it can connect.
      *
-     * @param address as {@code HOST:PORT}
-     * @param timeout for the DNS lookup, and as much for the connection
+     * @param address the target, as {@code HOST:PORT}
+     * @param timeout the time allowed for the DNS lookup, and again for the connection
      */
     public static CompletableFuture<Optional<String>> problem(String address, Duration timeout) {
         return diagnose(address, timeout).thenApply(problem -> problem.map(Problem::text));
     }
 
-    /** Like {@link #problem}, with the kind of the problem. */
+    /** Tries to connect like {@link #problem}, and also reports whether a failure was caused by DNS. */
     public static CompletableFuture<Optional<Problem>> diagnose(String address, Duration timeout) {
         return CompletableFuture.supplyAsync(() -> connect(address, timeout), task -> onThread(address, task))
                 .completeOnTimeout(
@@ -54,7 +54,7 @@ public final class PortCheck {
         }
     }
 
-    /** A few threads are enough, because they mostly wait. */
+    /** Runs the task on a new daemon thread. Checks need few threads, and mostly wait. */
     private static void onThread(String address, Runnable task) {
         Thread thread = new Thread(task, "connect-" + address);
         thread.setDaemon(true);

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 
-/** One channel per address, shared by all callers. Thread-safe. */
+/** A cache of gRPC channels by address, shared by all callers. Thread-safe. */
 public final class RpcChannels implements Closeable {
     private static final int REPLY_BYTES_MAX = 64 << 20;
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
@@ -30,32 +30,38 @@ public final class RpcChannels implements Closeable {
     private final Map<String, Line> lines = new ConcurrentHashMap<>();
     private final Map<String, Line> writeLines = new ConcurrentHashMap<>();
 
-    /** A channel, and the view of it for callers, which logs TLS failures. */
+    /** A managed channel, and the wrapper that callers use, which logs TLS failures. */
     private record Line(ManagedChannel channel, Channel intercepted) {}
 
-    /** @param tls empty for none */
+    /**
+     * Creates an empty cache.
+     *
+     * @param tls the TLS configuration, or empty for plaintext
+     */
     public RpcChannels(Optional<RpcTls> tls) {
         this.tls = tls.map(SslContexts::client);
     }
 
     /**
-     * The channel to an address. Callbacks run on a network thread, so they must not block.
+     * Returns the shared channel to an address. Callbacks run on a network thread, so they must not block.
      *
-     * @param address {@code host:port}, IPv6 in brackets
+     * @param address {@code host:port}, with an IPv6 host in brackets
      */
     public Channel to(String address) {
         return open(lines.computeIfAbsent(address, this::line));
     }
 
-    /** Like {@link #to}, but with a separate connection that {@link #dropWrites} closes. */
+    /**
+     * Returns a channel like {@link #to}, but on a separate connection for writes, which {@link #dropWrites} can close.
+     */
     public Channel forWrites(String address) {
         return open(writeLines.computeIfAbsent(address, this::line));
     }
 
     /**
-     * Closes the connection for writes at once, and drops the data that waits in it. Otherwise the operating system would go
-     * on sending it, and after a network failure the leader would receive pushes that were given up long ago. All calls on
-     * the connection fail.
+     * Closes the write connection immediately, discards its unsent data, and fails all its calls. Otherwise the
+     * operating system would keep sending, and after a network failure the leader would receive pushes that were
+     * abandoned long ago.
      */
     public void dropWrites(String address) {
         Line line = writeLines.remove(address);
@@ -66,14 +72,14 @@ public final class RpcChannels implements Closeable {
 
     private static Channel open(Line line) {
         if (line.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            // gRPC would wait up to two minutes before it retries; the callers have their own intervals.
+            // gRPC would back off for up to two minutes, but the callers have their own retry intervals.
             line.channel.resetConnectBackoff();
         }
         return line.intercepted;
     }
 
     private Line line(String address) {
-        // without it, the operating system would go on sending after the connection is closed
+        // Without SO_LINGER=0, the operating system would keep sending after the connection is closed.
         ManagedChannel channel = builder(MemberNameResolver.target(address), tls)
                 .withOption(ChannelOption.SO_LINGER, 0)
                 .build();
@@ -81,8 +87,8 @@ public final class RpcChannels implements Closeable {
     }
 
     /**
-     * Called after a call to an address timed out. Packets may be getting lost, and an old connection needs many seconds to
-     * recover from that.
+     * Makes the next call to the address use a new connection. Call this after a timeout: packets may have been lost,
+     * and an existing connection needs many seconds to recover.
      */
     public void reconnectSoon(String address) {
         Line line = lines.get(address);
@@ -98,9 +104,9 @@ public final class RpcChannels implements Closeable {
     }
 
     /**
-     * A separate channel that the caller owns.
+     * Opens an unshared channel, which the caller must shut down.
      *
-     * @param tls empty for none
+     * @param tls the TLS configuration, or empty for plaintext
      */
     public static ManagedChannel open(String address, Optional<MutualTls> tls) {
         // Only gRPC's own resolver supports proxies, but it rejects names with an underscore, as in Docker Swarm.
@@ -121,7 +127,7 @@ public final class RpcChannels implements Closeable {
         return builder;
     }
 
-    /** Whether a call failed because there was no connection. */
+    /** Returns whether a call failed because no connection could be established. */
     public static boolean wasNeverSent(Status status) {
         Throwable cause = status.getCause();
         return status.getCode() == Status.Code.UNAVAILABLE

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gRPC server on the admin port, for other nodes and for operators. It includes the health service and reflection. Its
- * services must not block the threads that call them, because these are the network threads.
+ * The gRPC server on the admin port, which serves other nodes and operators. It includes the health and reflection
+ * services. Services run on the network threads, so they must not block.
  */
 public final class RpcServer implements Closeable {
     private static final long STOP_MILLIS = 1000;
@@ -30,10 +30,10 @@ public final class RpcServer implements Closeable {
     }
 
     /**
-     * Binds the address.
+     * Starts a server on the given address.
      *
-     * @param tls empty for none
-     * @param requestBytesMax larger requests are refused
+     * @param tls the TLS configuration, or empty for plaintext
+     * @param requestBytesMax the size above which requests are rejected
      * @throws IOException if the address cannot be bound
      */
     public static RpcServer start(
@@ -68,19 +68,19 @@ public final class RpcServer implements Closeable {
     /** The name under which the health service reports whether a node is ready. */
     public static final String READINESS = "quorumgate.readiness";
 
-    /** The address that the server listens on. */
+    /** Returns the port that the server listens on. */
     public int port() {
         return server.getPort();
     }
 
-    /** The answer of the health service for an unknown name. */
+    /** Sets the status that the gRPC health service reports for a service name. */
     public void tellHealth(String name, boolean isServing) {
         health.setStatus(
                 name,
                 isServing ? HealthCheckResponse.ServingStatus.SERVING : HealthCheckResponse.ServingStatus.NOT_SERVING);
     }
 
-    /** Refuses new calls, and cancels those that do not end soon. */
+    /** Rejects new calls, and cancels the calls that do not finish within a second. */
     @Override
     public void close() {
         health.enterTerminalState();

@@ -4,14 +4,14 @@ import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PeerTrustManager;
 
 /**
- * The TLS configuration of the admin port. Members and operators may use different authorities; the port shows the
+ * The TLS configuration of the admin port. Members and operators may use different CAs; the port presents the
  * certificate that operators expect.
  *
- * @param members what this node shows to other nodes, and which authorities it trusts for members
- * @param operators what the admin port shows, and which authorities it trusts for operators
+ * @param members the certificate that this node presents to other nodes, and the CAs that it trusts for members
+ * @param operators the certificate that the admin port presents, and the CAs that it trusts for operators
  */
 public record RpcTls(MutualTls members, MutualTls operators) {
-    /** For the server side: accepts members and operators. */
+    /** Returns a trust manager that accepts both member and operator certificates. */
     PeerTrustManager anybody() {
         return operators.trust().or(members.trust()).withOperators();
     }

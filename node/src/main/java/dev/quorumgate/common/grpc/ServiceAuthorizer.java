@@ -19,8 +19,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may call which service with TLS. Services between nodes are for members; all others are for operators and
- * members. The decision is made once per connection.
+ * Authorizes gRPC calls by client certificate. Only members may call the peer services; operators and members may call
+ * all other services. The caller's role is determined once per connection.
  */
 final class ServiceAuthorizer {
     private static final String OF_MEMBERS = "quorumgate.peer.";
@@ -91,7 +91,10 @@ final class ServiceAuthorizer {
         return Status.OK;
     }
 
-    /** The role of a client whose certificate was valid when its TLS session began, which may be hours ago. */
+    /**
+     * Determines a client's role from its certificate. The certificate is validated again, because a resumed TLS
+     * session may be hours old.
+     */
     private Caller caller(@Nullable SSLSession session) {
         if (session == null) {
             return Caller.NOBODY;

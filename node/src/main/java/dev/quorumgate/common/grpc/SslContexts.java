@@ -12,15 +12,17 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS for both sides of a connection, with the provider of the JDK. It asks the key manager at each handshake, so files can
- * be replaced, and it gives the engine to the trust manager, which can then check host names.
+ * Builds the client and server TLS contexts for gRPC, using the JDK provider. That provider consults the key manager on
+ * every handshake, which allows certificate reloads, and passes the engine to the trust manager, which allows host name
+ * checks.
  */
 final class SslContexts {
     private SslContexts() {}
 
     /**
-     * For a server. A client certificate must be valid if there is one. A missing certificate is refused later, with an
-     * error that the client can show; during the handshake, the server could only close the connection.
+     * Returns a server context that validates a client certificate if one is presented. A missing certificate is
+     * rejected later, with an error that the client can print; during the handshake, the server could only close the
+     * connection.
      */
     static SslContext server(RpcTls tls) {
         return build(forGrpc(SslContextBuilder.forServer(tls.operators().keys()))
@@ -29,7 +31,7 @@ final class SslContexts {
                 .clientAuth(ClientAuth.OPTIONAL));
     }
 
-    /** For a member that calls other members. */
+    /** Returns the client context with which a member calls other members. */
     static SslContext client(RpcTls tls) {
         return client(new MutualTls(tls.members().keys(), tls.anybody()));
     }

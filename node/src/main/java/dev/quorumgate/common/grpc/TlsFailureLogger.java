@@ -11,7 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
-/** Logs calls that fail because of certificates. For the callers they look like any other failure. */
+/** Logs outgoing calls that fail because of certificates, since callers treat them like any other failure. */
 final class TlsFailureLogger implements ClientInterceptor {
     private final String address;
     private final HandshakeFailureLogger refusals;

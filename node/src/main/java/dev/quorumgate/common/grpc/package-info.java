@@ -1,6 +1,6 @@
 /**
- * The gRPC server of a node, on the admin port, and the channels to other nodes: addresses, deadlines and TLS. This
- * package does not know the messages. Start at {@link dev.quorumgate.common.grpc.RpcServer} and
+ * The gRPC transport: the server on the admin port, the channels to other nodes, name resolution, deadlines and TLS.
+ * This package is independent of the message types. Start at {@link dev.quorumgate.common.grpc.RpcServer} and
  * {@link dev.quorumgate.common.grpc.RpcChannels}.
  */
 @NullMarked

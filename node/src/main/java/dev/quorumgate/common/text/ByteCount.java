@@ -2,14 +2,14 @@ package dev.quorumgate.common.text;
 
 import java.util.Locale;
 
-/** Writes sizes for people. */
+/** Formats byte counts as human-readable sizes. */
 public final class ByteCount {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
     private static final int STEP = 1024;
 
     private ByteCount() {}
 
-    /** Such as {@code 12 MiB}: rounded down, with one decimal place for small numbers. */
+    /** Formats a size such as {@code 12 MiB}, rounded down, with at most one decimal place for values below 10. */
     public static String text(long bytes) {
         int unit = 0;
         long size = bytes;

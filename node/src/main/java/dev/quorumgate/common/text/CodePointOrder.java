@@ -3,16 +3,15 @@ package dev.quorumgate.common.text;
 import java.util.Comparator;
 
 /**
- * Compares strings by code points. This is the order of their UTF-8 bytes, and so that of the Pushgateway, because Go compares
- * bytes. {@link String#compareTo} has another order where surrogates meet U+E000 and above.
+ * Compares strings by code point. This equals UTF-8 byte order, and therefore the Pushgateway's order, because Go
+ * compares bytes. {@link String#compareTo} differs when it compares surrogates with U+E000 and above.
  */
 public final class CodePointOrder {
-    /** The order as a comparator. */
     public static final Comparator<String> INSTANCE = CodePointOrder::compare;
 
     private CodePointOrder() {}
 
-    @SuppressWarnings("ReferenceEquality") // the series of a push share their equal strings
+    @SuppressWarnings("ReferenceEquality") // equal strings within a push share one instance
     public static int compare(String a, String b) {
         if (a == b) {
             return 0;
@@ -28,7 +27,7 @@ public final class CodePointOrder {
         return a.length() - b.length();
     }
 
-    /** Sorts surrogates, which represent the highest code points, after all other characters. */
+    /** Returns a sort key that puts surrogates, which represent the highest code points, after all other characters. */
     private static int rank(char c) {
         if (c < Character.MIN_SURROGATE) {
             return c;

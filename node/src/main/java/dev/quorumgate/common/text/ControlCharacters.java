@@ -2,11 +2,11 @@ package dev.quorumgate.common.text;
 
 import java.util.HexFormat;
 
-/** Keeps texts from clients from controlling the terminal that shows them. */
+/** Escapes client-supplied strings, so that they cannot control the terminal that displays them. */
 public final class ControlCharacters {
     private ControlCharacters() {}
 
-    /** Writes control characters as JSON escapes, except for line feeds and tabs. */
+    /** Replaces control characters with JSON escapes, except for line feeds and tabs. */
     public static String escape(String text) {
         StringBuilder escaped = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {

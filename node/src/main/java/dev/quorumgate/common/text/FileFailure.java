@@ -7,11 +7,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Describes errors of files, because Java often gives only the name of the file. */
+/** Builds messages for file system errors, because Java's own message is often only the file name. */
 public final class FileFailure {
     private FileFailure() {}
 
-    /** Such as {@code '/data/identity': permission denied}. */
+    /** Returns a message with the file and the reason, such as {@code '/data/identity': permission denied}. */
     public static String describe(IOException failure) {
         if (failure instanceof FileSystemException of && of.getReason() == null) {
             return "'" + of.getFile() + "': " + kind(of);

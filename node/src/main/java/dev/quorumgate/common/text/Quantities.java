@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes durations and sizes. */
+/** Parses and formats durations and byte sizes. */
 public final class Quantities {
     private static final String DURATION_PART = "(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h|d|w|y)";
     private static final Pattern DURATION_PARTS = Pattern.compile(DURATION_PART);
@@ -25,7 +25,7 @@ public final class Quantities {
             Map.entry("w", Duration.ofDays(7).toNanos()),
             Map.entry("y", Duration.ofDays(365).toNanos()));
 
-    /** The pattern needs stack for each part. */
+    /** Limits the input length, because the regular expression uses stack space for each component of a duration. */
     private static final int DURATION_LENGTH_MAX = 100;
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,12})(B|KiB|MiB|GiB|kB|KB|MB|GB)?");
@@ -41,7 +41,10 @@ public final class Quantities {
 
     private Quantities() {}
 
-    /** Reads the format of Go, with the days, weeks and years of Prometheus: {@code 1m30s}, {@code 1.5h}, {@code 7d}, {@code 0}. */
+    /**
+     * Parses a Go duration, extended with Prometheus's days, weeks and years: {@code 1m30s}, {@code 1.5h}, {@code 7d},
+     * {@code 0}. Returns empty for invalid input.
+     */
     public static Optional<Duration> duration(String text) {
         if (text.equals("0")) {
             return Optional.of(Duration.ZERO);
@@ -59,7 +62,7 @@ public final class Quantities {
                 : Optional.of(Duration.ofNanos(nanos.longValue()));
     }
 
-    /** Writes the format of Go: {@code 15s}, {@code 5m0s}, {@code 1h0m0.5s}, {@code 1.5ms}. */
+    /** Formats a duration as Go does: {@code 15s}, {@code 5m0s}, {@code 1h0m0.5s}, {@code 1.5ms}. */
     public static String text(Duration duration) {
         long nanos = duration.toNanos();
         if (nanos == 0) {
@@ -80,7 +83,9 @@ public final class Quantities {
         return BigDecimal.valueOf(unscaled, fractionDigits).stripTrailingZeros().toPlainString();
     }
 
-    /** Reads {@code 8MiB}, {@code 500kB} or a number of bytes. */
+    /**
+     * Parses a size such as {@code 8MiB}, {@code 500kB} or a plain number of bytes. Returns empty for invalid input.
+     */
     public static Optional<Long> bytes(String text) {
         Matcher matcher = SIZE.matcher(text);
         if (!matcher.matches()) {
@@ -92,7 +97,10 @@ public final class Quantities {
         return count > Long.MAX_VALUE / size ? Optional.empty() : Optional.of(count * size);
     }
 
-    /** Returns whole seconds as the rules take them, without parts that are zero: {@code 7d}, {@code 1h30m}. */
+    /**
+     * Formats a duration in the syntax of the rules, truncated to seconds and without zero components: {@code 7d},
+     * {@code 1h30m}.
+     */
     public static String shortText(Duration duration) {
         String text = part(duration.toDays(), "d")
                 + part(duration.toHoursPart(), "h")

@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Suggestions for misspelled words. */
+/** Suggests corrections for misspelled words. */
 public final class SpellingSuggestions {
     private SpellingSuggestions() {}
 
-    /** The known word that begins with the written text, or else the most similar one. */
+    /** Returns the candidate that is most similar to the input, preferring candidates that start with the input. */
     public static String nearest(String written, List<String> known) {
         return known.stream()
                 .min(Comparator.comparing((String word) -> !word.startsWith(written))
@@ -17,13 +17,13 @@ public final class SpellingSuggestions {
                 .orElseThrow();
     }
 
-    /** The known word that is most similar, unless all are too different. */
+    /** Returns the candidate closest to the input, or empty if more than half of the characters differ. */
     public static Optional<String> likely(String written, List<String> known) {
         return Optional.of(nearest(written, known))
                 .filter(word -> distance(word, written) <= Math.max(word.length(), written.length()) / 2);
     }
 
-    /** The Levenshtein distance: the number of letters to change, add or remove. */
+    /** Returns the Levenshtein distance: the number of characters to replace, insert or delete. */
     private static int distance(String a, String b) {
         int[] previous = new int[b.length() + 1];
         Arrays.setAll(previous, i -> i);

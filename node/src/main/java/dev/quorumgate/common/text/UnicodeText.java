@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Text in UTF-8, converted from the Unicode encodings that editors and shells write. Windows programs put a byte order mark in
- * front, and {@code >} in PowerShell writes UTF-16. UTF-16 without a mark is recognized by the zeros in its ASCII characters,
- * since no text in UTF-8 begins like that.
+ * UTF-8 text, converted from the Unicode encodings that editors and shells write. Windows programs prepend a byte order
+ * mark (BOM), and {@code >} in PowerShell writes UTF-16. UTF-16 without a BOM is recognized by the zero byte in its
+ * first ASCII character, because no UTF-8 text starts that way.
  */
 public final class UnicodeText {
     private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
@@ -23,10 +23,11 @@ public final class UnicodeText {
     }
 
     /**
-     * Returns the text in these bytes. The array stays as it is. Text in UTF-8 is not checked, and is copied only if it has a byte order mark.
+     * Converts bytes to UTF-8 text without modifying the array. UTF-8 input is not validated, and is copied only if it
+     * has a byte order mark.
      *
-     * @param length number of bytes of the array that belong to the text
-     * @throws CharacterCodingException if the text begins as UTF-16 and continues in another way
+     * @param length the number of bytes to read from the start of the array
+     * @throws CharacterCodingException if the input starts like UTF-16, but is not valid UTF-16
      */
     public static UnicodeText of(byte[] bytes, int length) throws CharacterCodingException {
         int first = length < 2 ? 1 : bytes[0] & 0xFF;
@@ -44,16 +45,16 @@ public final class UnicodeText {
         return new UnicodeText(Arrays.copyOfRange(bytes, mark, length), length - mark);
     }
 
-    /** Returns the length of the UTF-8 byte order mark at this place; 0 if there is none. */
+    /** Returns the length of the UTF-8 byte order mark at the given offset, or 0 if there is none. */
     public static int markLength(byte[] bytes, int at, int end) {
         int length = UTF_8_MARK.length;
         return end - at >= length && Arrays.equals(bytes, at, at + length, UTF_8_MARK, 0, length) ? length : 0;
     }
 
     /**
-     * Returns the text of a file.
+     * Decodes a file's contents as UTF-8 or UTF-16.
      *
-     * @throws CharacterCodingException if the file is not text
+     * @throws CharacterCodingException if the contents are not valid in the detected encoding
      */
     public static String decode(byte[] file) throws CharacterCodingException {
         UnicodeText text = of(file, file.length);
@@ -63,7 +64,10 @@ public final class UnicodeText {
                 .toString();
     }
 
-    /** Returns the same lines with line feeds, if the text has only carriage returns, as old programs for the Mac write them. */
+    /**
+     * Replaces carriage returns with line feeds if the text has no line feed, as in files from old Mac programs.
+     * Modifies the backing array in place, and returns this object.
+     */
     public UnicodeText withLineFeeds() {
         for (int i = 0; i < length; i++) {
             if (bytes[i] == '\n') {
@@ -76,12 +80,12 @@ public final class UnicodeText {
         return this;
     }
 
-    /** Returns an array that begins with the text. The caller must not change it. */
+    /** Returns the backing array, whose first {@link #length} bytes are the text. The caller must not modify it. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** Returns the number of bytes of the array that belong to the text. */
+    /** Returns the length of the text in bytes. */
     public int length() {
         return length;
     }

@@ -1,13 +1,13 @@
 package dev.quorumgate.common.text;
 
 /**
- * Checks texts for single halves of surrogate pairs. A Java string can have them, but no encoding does: two different strings of
- * this kind are both written as {@code ?}, and are equal when they are read again.
+ * Detects unpaired surrogates, and truncates strings without creating any. A Java string can contain an unpaired
+ * surrogate, but encoding turns it into {@code ?}, so two different strings can become equal after a round trip.
  */
 public final class Utf16 {
     private Utf16() {}
 
-    /** Returns whether each surrogate has its other half. */
+    /** Returns whether the string has no unpaired surrogate. */
     public static boolean isWellFormed(String text) {
         int length = text.length();
         for (int i = 0; i < length; i++) {
@@ -20,9 +20,9 @@ public final class Utf16 {
     }
 
     /**
-     * Returns the text.
+     * Returns {@code text} if it is well-formed UTF-16.
      *
-     * @throws IllegalArgumentException if it is not well-formed
+     * @throws IllegalArgumentException if it has an unpaired surrogate
      */
     public static String requireWellFormed(String text) {
         if (!isWellFormed(text)) {
@@ -31,7 +31,10 @@ public final class Utf16 {
         return text;
     }
 
-    /** Returns at most this number of characters, with a mark where text is missing. No surrogate pair is split. */
+    /**
+     * Truncates a string to at most {@code lengthMax} characters, including an ellipsis if anything was removed. Never
+     * splits a surrogate pair.
+     */
     public static String cut(String text, int lengthMax) {
         if (text.length() <= lengthMax) {
             return text;
@@ -40,7 +43,7 @@ public final class Utf16 {
         return text.substring(0, Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end) + "…";
     }
 
-    /** Returns the end of a text, with at most this length. It splits no surrogate pair. */
+    /** Returns at most the last {@code lengthMax} characters of a string. Never splits a surrogate pair. */
     public static String tail(String text, int lengthMax) {
         int start = Math.max(0, text.length() - lengthMax);
         return text.substring(start > 0 && Character.isLowSurrogate(text.charAt(start)) ? start + 1 : start);

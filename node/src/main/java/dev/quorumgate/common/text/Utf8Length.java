@@ -1,10 +1,10 @@
 package dev.quorumgate.common.text;
 
-/** Computes the length of texts in UTF-8 without encoding them. */
+/** Computes the UTF-8 length of a string without encoding it. */
 public final class Utf8Length {
     private Utf8Length() {}
 
-    /** Returns the number of bytes that a text has in UTF-8. */
+    /** Returns the number of bytes in the string's UTF-8 encoding. */
     public static long of(String text) {
         long bytes = 0;
         for (int i = 0; i < text.length(); i++) {

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The problems in something that a user wrote. They are reported together, so that the user can correct them together.
+ * Collects the errors and warnings in user input, so that the user sees and can fix them all at once.
  *
- * @param <P> the place of a problem, such as a flag or a line of a file
+ * @param <P> the location of an error, such as a flag or a line in a file
  */
 public final class ValidationErrors<P extends Comparable<? super P>> {
     private final List<String> withoutPlace = new ArrayList<>();
@@ -24,7 +24,7 @@ public final class ValidationErrors<P extends Comparable<? super P>> {
         byPlace.computeIfAbsent(place, any -> new ArrayList<>()).add(place + ": " + problem);
     }
 
-    /** Adds a warning, which is no problem: what the user wrote can be used. */
+    /** Adds a warning, which does not make the input invalid. */
     public void warn(P place, String warning) {
         warnings.computeIfAbsent(place, any -> new ArrayList<>()).add(place + ": " + warning);
     }
@@ -33,18 +33,18 @@ public final class ValidationErrors<P extends Comparable<? super P>> {
         return withoutPlace.isEmpty() && byPlace.isEmpty();
     }
 
-    /** One line each: first those without a place, then the others in the order of their places. */
+    /** Returns one line per error: first the errors without a location, then the rest in location order. */
     public List<String> all() {
         return Stream.concat(withoutPlace.stream(), byPlace.values().stream().flatMap(List::stream))
                 .toList();
     }
 
-    /** One line each, in the order of their places. */
+    /** Returns one line per warning, in location order. */
     public List<String> warnings() {
         return warnings.values().stream().flatMap(List::stream).toList();
     }
 
-    /** All problems in one line. */
+    /** Returns all errors on one line. */
     @Override
     public String toString() {
         return String.join("; ", all());

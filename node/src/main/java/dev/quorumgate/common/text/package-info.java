@@ -1,5 +1,5 @@
 /**
- * Reads, compares, hashes and writes texts and quantities, as editors and shells save them and as people read them.
+ * Text utilities: decoding, comparing, hashing and escaping strings, and parsing and formatting durations and sizes.
  */
 @NullMarked
 package dev.quorumgate.common.text;

@@ -11,17 +11,17 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The subject alternative names of a certificate (RFC 5280, section 4.2.1.6). */
+/** Reads and matches a certificate's subject alternative names (RFC 5280, section 4.2.1.6). */
 public final class AlternativeNames {
-    /** The types of names: e-mail, DNS, URI, IP. */
+    /** The {@code GeneralName} tags for email addresses, DNS names, URIs and IP addresses. */
     private static final Set<Integer> KINDS = Set.of(1, 2, 6, 7);
 
-    /** A colon makes it a literal address, so no name is looked up. */
+    /** Matches possible IPv6 literals. The required colon keeps {@link InetAddress} from doing a DNS lookup. */
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
 
     private AlternativeNames() {}
 
-    /** Whether a certificate is valid for a host name or an IP address. */
+    /** Returns whether a certificate is valid for a host name or IP address. */
     public static boolean isFor(X509Certificate certificate, String host) {
         try {
             return match(of(certificate), host);
@@ -30,7 +30,7 @@ public final class AlternativeNames {
         }
     }
 
-    /** The names that are an e-mail address, a DNS name, a URI or an IP address, as text. */
+    /** Returns the certificate's alternative names of type email, DNS, URI or IP address. */
     public static List<String> of(X509Certificate certificate) throws CertificateParsingException {
         List<String> names = new ArrayList<>();
         Collection<List<?>> all = certificate.getSubjectAlternativeNames();
@@ -45,7 +45,9 @@ public final class AlternativeNames {
         return names;
     }
 
-    /** Whether a certificate with these names is for a host (RFC 6125, section 6.4): a wildcard stands for the first label. */
+    /**
+     * Returns whether any of the names matches the host. A wildcard matches the first label (RFC 6125, section 6.4).
+     */
     static boolean match(List<String> names, String host) {
         String wanted = canonical(host).toLowerCase(Locale.ROOT);
         int dot = wanted.indexOf('.');
@@ -63,7 +65,7 @@ public final class AlternativeNames {
         try {
             return InetAddress.getByName(name).getHostAddress();
         } catch (UnknownHostException e) {
-            return name; // it only looks like an address
+            return name; // the name only looks like an address
         }
     }
 }

@@ -18,15 +18,15 @@ public final class BoundedFileReader {
     private BoundedFileReader() {}
 
     /**
-     * The content of a file.
+     * Reads a text file of at most 1 MiB.
      *
-     * @throws IOException if the file is unreadable or not text, with a complete message
+     * @throws IOException if the file is unreadable, too large or not text; the message names the file and the reason
      */
     public static String text(Path file) throws IOException {
         return decode("file '" + file + "'", bytes(file));
     }
 
-    /** Like {@link #text(Path)}, for a stream with this name. */
+    /** Reads at most 1 MiB of text from a stream, which error messages call {@code name}. */
     public static String text(String name, InputStream in) throws IOException {
         return decode(name, bytes(in));
     }
@@ -62,7 +62,7 @@ public final class BoundedFileReader {
         }
     }
 
-    /** A text that changes when the content changes, or when the file becomes unreadable. */
+    /** Returns a string that changes when the file's content changes, or when the file becomes unreadable. */
     public static String fingerprint(Path file) {
         try {
             return HexFormat.of().formatHex(Sha256.of(bytes(file)));

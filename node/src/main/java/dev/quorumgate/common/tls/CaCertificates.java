@@ -12,14 +12,14 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Certificate authorities for the TLS implementation of the JDK. */
+/** Builds JDK trust managers and TLS contexts from CA certificates. */
 public final class CaCertificates {
-    /** Empty if the system's trust store cannot be read. */
+    /** The CAs in the system trust store, or an empty list if the store cannot be read. */
     static final Supplier<List<X509Certificate>> OF_SYSTEM = Suppliers.memoize(CaCertificates::ofSystem);
 
     private CaCertificates() {}
 
-    /** Trust of a client in servers whose certificates are signed by these authorities. */
+    /** Returns a client TLS context that trusts server certificates signed by the given CAs. */
     public static SSLContext clientContext(List<X509Certificate> caCerts) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {trustManager(caCerts)}, null);
@@ -34,7 +34,7 @@ public final class CaCertificates {
         }
     }
 
-    /** @param caCerts those of the system when empty */
+    /** Returns a trust manager for the given CAs, or for the system's CAs if the list is empty. */
     static X509ExtendedTrustManager trustManager(List<X509Certificate> caCerts) throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try {

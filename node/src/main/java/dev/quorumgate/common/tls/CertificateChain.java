@@ -15,17 +15,19 @@ import java.util.function.BinaryOperator;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * A certificate with the intermediates that lead to a trusted CA. It is valid only while all of them are, which defines
- * expiry for metrics, logs, reloads and {@code doctor}. Other certificates in the same file, such as an unneeded
- * cross-certificate, do not count. Issuers are matched by name, and no signature is verified.
+ * A leaf certificate with the intermediates that lead to a trusted CA. The chain is valid only while all its
+ * certificates are, which defines expiry for metrics, logs, reloads and {@code doctor}. Other certificates in the same
+ * file, such as an unneeded cross-certificate, are ignored. Issuers are matched by name, and signatures are not
+ * verified.
  *
- * @param certificates the leaf first
+ * @param certificates the chain, leaf first
  */
 public record CertificateChain(List<X509Certificate> certificates) {
     /**
-     * The best path at this moment. Another one may take over when it expires.
+     * Builds the currently best path from the leaf to a trusted CA. When this path expires, a different path may still
+     * be valid.
      *
-     * @param caCerts the trusted CAs; those of the system if empty
+     * @param caCerts the trusted CAs, or an empty list for the system's CAs
      */
     public static CertificateChain of(List<X509Certificate> chain, List<X509Certificate> caCerts) {
         // Loading the system's CAs takes time, and a lone certificate does not need them.
@@ -34,7 +36,10 @@ public record CertificateChain(List<X509Certificate> certificates) {
         return to(trusted.stream().map(X509Certificate::getSubjectX500Principal).toList(), chain);
     }
 
-    /** Follows the chain until it reaches one of these CAs, a root, or its end. */
+    /**
+     * Builds a path by following issuers from the leaf until it reaches one of the given CAs, a root, or the end of the
+     * chain.
+     */
     public static CertificateChain to(List<X500Principal> caCerts, List<X509Certificate> chain) {
         Set<X500Principal> anchors = new HashSet<>(caCerts);
         Instant now = Instant.now();
@@ -62,7 +67,7 @@ public record CertificateChain(List<X509Certificate> certificates) {
         return certificates.get(0);
     }
 
-    /** The CA at which the path ends. */
+    /** Returns the name of the CA that issued the last certificate in the chain. */
     public X500Principal ca() {
         return certificates.get(certificates.size() - 1).getIssuerX500Principal();
     }
@@ -87,7 +92,10 @@ public record CertificateChain(List<X509Certificate> certificates) {
         return problemAt(time).isEmpty();
     }
 
-    /** Names the certificate that has expired or is not valid yet, if there is one. */
+    /**
+     * Returns a message naming the certificate that is expired or not yet valid at the given time, or empty if the
+     * chain is valid.
+     */
     public Optional<String> problemAt(Instant time) {
         if (time.isAfter(expiry())) {
             return Optional.of(CertificateErrors.expired(firstToExpire()));

@@ -13,16 +13,16 @@ import java.util.Date;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Explains why a certificate is refused: which certificate, and the reason. The JDK reports neither. */
+/** Builds error messages that say which certificate was rejected and why. The JDK reports neither. */
 final class CertificateErrors {
     private CertificateErrors() {}
 
     /**
-     * The reason for a refusal.
+     * Returns a message that explains why a certificate chain was rejected.
      *
-     * @param chain with the certificate itself first
-     * @param host that it should be valid for; empty if it does not matter
-     * @param caCerts file with the authorities that should have signed it
+     * @param chain the rejected chain, leaf first
+     * @param host the host that the certificate must be valid for, or empty for any host
+     * @param caCerts the file with the trusted CAs
      */
     static String refusal(X509Certificate[] chain, CertificateException failure, String host, Path caCerts) {
         String name = name(chain[0]);
@@ -63,7 +63,6 @@ final class CertificateErrors {
         return "the certificate of " + name(certificate) + " is not valid before " + time(certificate.getNotBefore());
     }
 
-    /** The subject of the certificate. */
     static String name(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().getName();
     }

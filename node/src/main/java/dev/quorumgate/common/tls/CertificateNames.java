@@ -8,11 +8,14 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** The names by which a certificate identifies a client. */
+/** Extracts the names by which a certificate identifies a client. */
 public final class CertificateNames {
     private CertificateNames() {}
 
-    /** Returns the common name, and then the alternative names; none if they are malformed. */
+    /**
+     * Returns the certificate's common name followed by its alternative names, or an empty list if any name is
+     * malformed.
+     */
     public static List<String> of(X509Certificate certificate) {
         try {
             List<String> names = new ArrayList<>();

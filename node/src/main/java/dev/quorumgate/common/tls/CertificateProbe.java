@@ -8,18 +8,21 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/** Records the certificate of a server, and then aborts the handshake. It trusts no server, so no request is sent. Thread-safe. */
+/**
+ * A trust manager that records a server's certificate chain and then aborts the handshake, so that no request is ever
+ * sent. Thread-safe.
+ */
 public final class CertificateProbe extends TrustManagerAdapter {
     private volatile Optional<List<X509Certificate>> served = Optional.empty();
 
-    /** Returns a context for clients, with which every handshake fails. */
+    /** Returns a client TLS context that records the server's certificates and fails every handshake. */
     public SSLContext context() throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {this}, null);
         return context;
     }
 
-    /** The unverified chain of the last server; empty if no handshake got that far. */
+    /** Returns the unverified chain that a server last presented, or empty if no handshake got that far. */
     public Optional<List<X509Certificate>> chain() {
         return served;
     }

@@ -15,7 +15,7 @@ public final class CipherOrder {
 
     private CipherOrder() {}
 
-    /** Returns the same suites, with the one first that is fastest in this JVM. */
+    /** Returns the cipher suites, reordered so that the fastest suite in this JVM comes first. */
     public static List<String> fastestFirst(List<String> suites) {
         return HAS_C2
                 ? suites
@@ -30,7 +30,7 @@ public final class CipherOrder {
             return jvm == null
                     || jvm.getVMOption("TieredStopAtLevel").getValue().equals("4");
         } catch (IllegalArgumentException e) {
-            return true; // not HotSpot, so keep its order
+            return true; // not HotSpot, so keep the default order
         }
     }
 }

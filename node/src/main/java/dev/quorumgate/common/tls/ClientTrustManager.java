@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Checks client certificates. Thread-safe. */
+/** Validates client certificates against trusted CAs and a list of allowed names, both optional. Thread-safe. */
 public final class ClientTrustManager extends TrustManagerAdapter {
     private final Optional<X509ExtendedTrustManager> verifier;
     private final Set<String> allowedNames;
@@ -22,17 +22,21 @@ public final class ClientTrustManager extends TrustManagerAdapter {
     }
 
     /**
-     * Accepts certificates that an authority has signed.
+     * Returns a trust manager that accepts only certificates signed by a trusted CA.
      *
-     * @param caCerts those of the system if empty
-     * @param allowedNames the certificate must have one of these names (DNS, e-mail, IP or URI); any if empty
+     * @param caCerts the trusted CAs, or an empty list for the system's CAs
+     * @param allowedNames the DNS, email, IP or URI names of which a certificate needs at least one, or empty to allow
+     *     any name
      */
     public static ClientTrustManager verifying(List<X509Certificate> caCerts, Collection<String> allowedNames)
             throws GeneralSecurityException {
         return new ClientTrustManager(Optional.of(CaCertificates.trustManager(caCerts)), allowedNames);
     }
 
-    /** Accepts any certificate with one of these names, or every certificate if empty, no matter who has signed it. */
+    /**
+     * Returns a trust manager that ignores the issuer. It accepts any certificate with an allowed name, or every
+     * certificate if {@code allowedNames} is empty.
+     */
     public static ClientTrustManager unverified(Collection<String> allowedNames) {
         return new ClientTrustManager(Optional.empty(), allowedNames);
     }
@@ -41,7 +45,7 @@ public final class ClientTrustManager extends TrustManagerAdapter {
     void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
         if (verifier.isPresent()) {
             verifier.get().checkClientTrusted(chain, "UNKNOWN");
-            // The JDK does not check the dates of a certificate that is itself among the authorities.
+            // The JDK does not check the validity period of a certificate that is itself a trusted CA.
             chain[0].checkValidity();
         }
         if (!allowedNames.isEmpty() && AlternativeNames.of(chain[0]).stream().noneMatch(allowedNames::contains)) {

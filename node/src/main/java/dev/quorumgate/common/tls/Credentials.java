@@ -10,9 +10,9 @@ import java.util.Map;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * The certificate of a server and its private key.
+ * A certificate chain and its private key.
  *
- * @param chain its own certificate first
+ * @param chain the certificates, leaf first
  */
 public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     private static final Map<String, String> SIGNATURES = Map.of(
@@ -25,7 +25,7 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * A certificate with its key.
+     * Creates credentials after checking that the key matches the leaf certificate.
      *
      * @throws InvalidPemException if the key belongs to another certificate
      */
@@ -41,19 +41,22 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         return new Credentials(chain, key);
     }
 
-    /** A key manager for the JDK. */
+    /** Returns a new key manager that presents these credentials. */
     public X509ExtendedKeyManager keyManager() {
         AdvancedTlsX509KeyManager manager = new AdvancedTlsX509KeyManager();
         showBy(manager);
         return manager;
     }
 
-    /** New handshakes use this certificate. Handshakes in progress keep the previous certificate and its key. */
+    /**
+     * Makes the key manager present these credentials in new handshakes. Handshakes in progress keep the previous
+     * certificate and key.
+     */
     void showBy(AdvancedTlsX509KeyManager manager) {
         manager.updateIdentityCredentials(chain.toArray(X509Certificate[]::new), key);
     }
 
-    /** Whether the key is that of the certificate. */
+    /** Returns whether the private key matches the certificate's public key. */
     public static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
         String algorithm = SIGNATURES.get(key.getAlgorithm());
         if (algorithm == null) {
@@ -69,7 +72,7 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
             verifying.update((byte) 1);
             return verifying.verify(signature);
         } catch (GeneralSecurityException e) {
-            return false; // they are of different kinds
+            return false; // the keys use different algorithms
         }
     }
 

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
 /**
- * Converts older forms of private keys to PKCS#8 (RFC 5208), the only form that the JDK reads: {@code SEQUENCE { INTEGER 0,
- * AlgorithmIdentifier, OCTET STRING older form }}.
+ * Converts PKCS#1 and SEC 1 private keys to PKCS#8 (RFC 5208), the only format that the JDK reads: {@code SEQUENCE {
+ * INTEGER 0, AlgorithmIdentifier, OCTET STRING original key }}.
  */
 final class Der {
     private static final int INTEGER = 0x02;
@@ -32,7 +32,11 @@ final class Der {
         return pkcs8(RSA, pkcs1);
     }
 
-    /** @throws InvalidPemException if the key does not name its curve, which PKCS#8 must */
+    /**
+     * Converts a SEC 1 elliptic curve key to PKCS#8.
+     *
+     * @throws InvalidPemException if the key does not name its curve, which PKCS#8 requires
+     */
     static byte[] pkcs8OfEc(byte[] sec1) throws InvalidPemException {
         Der fields = new Der(new Der(sec1).content(SEQUENCE));
         fields.content(INTEGER);
@@ -47,7 +51,7 @@ final class Der {
                 joined(element(INTEGER, new byte[] {0}), element(SEQUENCE, algorithm), element(OCTET_STRING, older)));
     }
 
-    /** The content of the next element, which must be of this type. */
+    /** Reads the next DER element, which must have the given tag, and returns its content. */
     private byte[] content(int tag) throws InvalidPemException {
         int found = read();
         int length = read();

@@ -7,12 +7,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Notices that files have changed. A change counts when the files stay the same from one look to the next, because many
- * programs write a file in several steps, and a certificate and its key never change at the same moment. Contents are
- * compared: modification times are too coarse, and they stay the same when Kubernetes swaps links. Used by one thread.
+ * Polls files, and triggers a reload when they change. The reload waits until two consecutive polls see the same
+ * contents, because many programs write a file in several steps, and a certificate and its key never change at the same
+ * moment.
+ *
+ * <p>Contents are compared, because modification times are too coarse, and stay the same when Kubernetes swaps symbolic
+ * links. Not thread-safe.
  */
 public final class FileWatcher {
-    /** How often to {@link #check}. */
+    /** The interval at which callers should invoke {@link #check}. */
     public static final long PERIOD_MILLIS = 500;
 
     private final Runnable reload;
@@ -20,22 +23,28 @@ public final class FileWatcher {
     private Map<Path, String> seen = Map.of();
     private Instant reloadAt = Instant.MAX;
 
-    /** @param reload reads the files again, and names each of them to {@link #watch} */
+    /**
+     * Creates a watcher.
+     *
+     * @param reload rereads the files, and must register each file again with {@link #watch}
+     */
     public FileWatcher(Runnable reload) {
         this.reload = reload;
     }
 
-    /** Watches files until the next reload. Call it before they are read, so that no change in between is missed. */
+    /**
+     * Watches files until the next reload. Call this before reading the files, so that no change in between is missed.
+     */
     public void watch(Collection<Path> files) {
         files.forEach(file -> read.put(file, BoundedFileReader.fingerprint(file)));
     }
 
-    /** Reloads at this time, even if no file has changed by then. */
+    /** Schedules a reload for the given time, even if no file has changed by then. */
     public void reloadAt(Instant time) {
         reloadAt = time;
     }
 
-    /** Compares the files with what they were at the last look, and reloads them if necessary. */
+    /** Polls the files once, and reloads them if a change has stabilized or a scheduled reload is due. */
     public void check() {
         Map<Path, String> now = new HashMap<>(read);
         now.replaceAll((file, before) -> BoundedFileReader.fingerprint(file));

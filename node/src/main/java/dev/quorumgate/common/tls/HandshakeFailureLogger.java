@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs connections that fail because of certificates, at WARN, with the client and the reason. It logs the same host and
- * reason once in ten seconds. Thread-safe.
+ * Logs a warning with the peer and the reason when a connection fails because of certificates. Each combination of host
+ * and reason is logged at most once per ten seconds. Thread-safe.
  */
 public final class HandshakeFailureLogger {
     private static final Logger logger = LoggerFactory.getLogger(HandshakeFailureLogger.class);
@@ -24,7 +24,7 @@ public final class HandshakeFailureLogger {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int KEPT_MAX = 1000;
 
-    /** The JDK's texts for a client without a certificate, by version of TLS. */
+    /** The common part of the JDK's messages for a missing client certificate, which vary by TLS version. */
     private static final String NO_CERTIFICATE = "empty client certificate chain";
 
     private static final String ALERT = "Received fatal alert: ";
@@ -32,34 +32,34 @@ public final class HandshakeFailureLogger {
     private final Map<String, Long> loggedAtNanos = new LinkedHashMap<>();
 
     /**
-     * A client's handshake with this node failed.
+     * Logs a client's failed handshake with this node, if TLS or a certificate was the cause.
      *
-     * @param port the name of the port for operators: a flag
+     * @param port the name by which operators know the port, such as its flag
      */
     public void ofCaller(String port, @Nullable SocketAddress caller, Throwable failure) {
         reason(failure).ifPresent(reason -> ofCaller(port, caller, reason));
     }
 
-    /** A client was refused for a reason outside of the handshake. */
+    /** Logs that this node rejected a client for the given reason. */
     public void ofCaller(String port, @Nullable SocketAddress caller, String reason) {
         if (isNew(port + host(caller) + reason)) {
             logger.warn("{}: rejected a connection from {}: {}", port, text(caller), reason);
         }
     }
 
-    /** This node could not connect to another one, possibly because of certificates. */
+    /** Logs a failed connection to another node, if TLS or a certificate was the cause. */
     public void ofServer(String address, Throwable failure) {
         reason(failure).ifPresent(reason -> ofServer(address, reason));
     }
 
-    /** Another node refuses this one. */
+    /** Logs that this node cannot connect to another node for the given reason. */
     public void ofServer(String address, String reason) {
         if (isNew(address + reason)) {
             logger.warn("cannot connect to {}: {}", address, reason);
         }
     }
 
-    /** Why a connection failed, if the reason is TLS or a certificate. */
+    /** Returns the reason why a connection failed, or empty if the failure is unrelated to TLS and certificates. */
     public static Optional<String> reason(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {

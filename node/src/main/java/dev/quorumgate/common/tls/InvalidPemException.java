@@ -1,6 +1,6 @@
 package dev.quorumgate.common.tls;
 
-/** A text is not the expected PEM. The message explains why, and quotes nothing of it. */
+/** Thrown when input is not the expected PEM data. The message gives the reason, and never quotes the input. */
 public final class InvalidPemException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -9,15 +9,15 @@ import javax.net.ssl.X509ExtendedKeyManager;
 /**
  * The TLS configuration of one side of a connection.
  *
- * @param keys its certificate
- * @param trust which certificates it accepts
+ * @param keys supplies the local certificate and private key
+ * @param trust decides which peer certificates are accepted
  */
 public record MutualTls(X509ExtendedKeyManager keys, PeerTrustManager trust) {
     /**
-     * For a short-lived client.
+     * Loads the configuration for a short-lived client, which never reloads its files.
      *
-     * @param caCerts PEM file
-     * @param certificate with its key; without it, the client shows no certificate
+     * @param caCerts the PEM file with the trusted CAs
+     * @param certificate the client's certificate and key files, or empty to present no certificate
      * @throws IOException if a file is unusable
      */
     public static MutualTls ofClient(Path caCerts, Optional<Pair> certificate) throws IOException {
@@ -30,6 +30,6 @@ public record MutualTls(X509ExtendedKeyManager keys, PeerTrustManager trust) {
         return new MutualTls(keys, PeerTrustManager.in(() -> file));
     }
 
-    /** PEM files of a certificate and its key. */
+    /** The paths of the PEM files that contain a certificate and its private key. */
     public record Pair(Path certificate, Path key) {}
 }

@@ -12,22 +12,26 @@ import java.util.stream.Stream;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Accepts certificates that are signed by an authority in a file, as the file is now, and says in words why it rejects one.
- * Thread-safe.
+ * A trust manager that accepts certificates signed by a CA in a reloadable CA file, and gives a human-readable reason
+ * for each rejection. Thread-safe.
  *
- * <p>The other side must be a node, unless {@link #withOperators} is used. The certificate of a node is valid for a server,
- * because no node starts with another one.
+ * <p>The peer must be a node, unless {@link #withOperators} is used. A node is recognized by a certificate that is
+ * valid for a server, because no node starts without one.
  *
- * <p>The AdvancedTlsX509TrustManager of gRPC cannot replace it. That class refuses to check a certificate outside of a
- * handshake, as is necessary for files that were just read and for resumed sessions.
+ * <p>gRPC's {@code AdvancedTlsX509TrustManager} is no substitute: it cannot check a certificate outside a handshake,
+ * which is necessary for newly loaded files and for resumed sessions.
  */
 public final class PeerTrustManager extends TrustManagerAdapter {
     private final List<Supplier<CaFile>> files;
     private final boolean acceptsOperators;
 
-    /** The content of a file at the time of reading. */
+    /** A CA file, with a trust manager for the CAs that it contained when it was read. */
     record CaFile(Path path, X509ExtendedTrustManager manager) {
-        /** @throws IOException if the file cannot be read, or has no certificate in it */
+        /**
+         * Loads the CAs from a PEM file.
+         *
+         * @throws IOException if the file cannot be read, or contains no certificate
+         */
         static CaFile read(Path path) throws IOException {
             List<X509Certificate> caCerts = PemFiles.certificates(path);
             try {
@@ -47,12 +51,15 @@ public final class PeerTrustManager extends TrustManagerAdapter {
         return new PeerTrustManager(List.of(file), false);
     }
 
-    /** Also accepts clients whose certificates are only for clients. */
+    /** Returns a copy that also accepts operators, whose certificates allow only client authentication. */
     public PeerTrustManager withOperators() {
         return new PeerTrustManager(files, true);
     }
 
-    /** Also trusts the authorities of the other. If both reject a certificate, the reason is that of this one. */
+    /**
+     * Returns a copy that also trusts the CAs of {@code other}. If both reject a certificate, this manager's reason is
+     * reported.
+     */
     public PeerTrustManager or(PeerTrustManager other) {
         return new PeerTrustManager(
                 Stream.concat(files.stream(), other.files.stream()).distinct().toList(), acceptsOperators);
@@ -76,7 +83,7 @@ public final class PeerTrustManager extends TrustManagerAdapter {
                 if (!acceptsOperators) {
                     file.manager().checkServerTrusted(chain, "UNKNOWN");
                 }
-                chain[0].checkValidity(); // the JDK does not look at the dates of what is itself an authority
+                chain[0].checkValidity(); // the JDK skips this check for a certificate that is itself a trusted CA
                 return;
             } catch (CertificateException e) {
                 refusals.add(new CertificateException(CertificateErrors.refusal(chain, e, host, file.path()), e));

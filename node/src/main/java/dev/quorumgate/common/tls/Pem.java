@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads PEM: blocks of base64 between markers. Other text has no meaning (RFC 7468). */
+/** Parses certificates and private keys in PEM format (RFC 7468). Text outside the BEGIN and END markers is ignored. */
 public final class Pem {
     private static final String BEGIN = "-----BEGIN ";
     private static final String END = "-----END ";
@@ -22,7 +22,7 @@ public final class Pem {
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String KEY_SUFFIX = "PRIVATE KEY";
 
-    /** Types of keys that PKCS#8 can contain and TLS can use. */
+    /** The key algorithms that PKCS#8 can contain and TLS can use. */
     private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
 
     private Pem() {}
@@ -42,9 +42,9 @@ public final class Pem {
     }
 
     /**
-     * All certificates of a text, at least one, in their order.
+     * Parses all certificates in PEM text, in order.
      *
-     * @throws InvalidPemException if there is none, or one is invalid
+     * @throws InvalidPemException if the text has no certificate, or an invalid certificate
      */
     public static List<X509Certificate> certificates(String text) throws InvalidPemException {
         List<X509Certificate> certificates = new ArrayList<>();
@@ -60,9 +60,9 @@ public final class Pem {
     }
 
     /**
-     * The first private key of a text: PKCS#8, PKCS#1 (RSA) or SEC 1 (EC).
+     * Parses the first private key in PEM text: PKCS#8, PKCS#1 (RSA) or SEC 1 (EC).
      *
-     * @throws InvalidPemException if there is none, or it cannot be read
+     * @throws InvalidPemException if the text has no private key, or the key cannot be parsed
      */
     public static PrivateKey privateKey(String text) throws InvalidPemException {
         for (Block block : blocks(text)) {
@@ -129,7 +129,7 @@ public final class Pem {
         try {
             return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
         } catch (GeneralSecurityException e) {
-            return Optional.empty(); // the key has another type
+            return Optional.empty(); // the key uses another algorithm
         }
     }
 }

@@ -7,18 +7,21 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * PEM files for mutual TLS: a certificate with its key, and the authorities that must have signed the certificates of
- * others.
+ * The PEM files for mutual TLS: a certificate, its private key, and the CAs that must have signed the peers'
+ * certificates.
  */
 public record PemFiles(Path certificate, Path key, Path caCerts) {
-    /** The name of the file of authorities in a directory. */
+    /** The name of the CA file in a certificate directory. */
     public static final String CA_CERTS = "ca.crt";
 
     private interface Reading<T> {
         T read(String pem) throws InvalidPemException;
     }
 
-    /** The files of a directory from {@code quorumgate tls}. A secret of cert-manager has the same names. */
+    /**
+     * Returns the file paths in a directory created by {@code quorumgate tls}. A cert-manager Secret uses the same file
+     * names.
+     */
     public static PemFiles in(Path directory) {
         return new PemFiles(directory.resolve("tls.crt"), directory.resolve("tls.key"), directory.resolve(CA_CERTS));
     }

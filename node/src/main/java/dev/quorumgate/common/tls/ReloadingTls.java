@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current certificate, its key, and the authorities for the certificates of others. Changed files apply to new
- * connections. If the new files are unusable, the old content stays in use. Thread-safe.
+ * Holds a node's certificate, private key and trusted CAs, and reloads them when their files change. A reload affects
+ * only new connections. If the new files are unusable, the previous contents stay in use. Thread-safe.
  */
 public final class ReloadingTls implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(ReloadingTls.class);
@@ -43,10 +43,10 @@ public final class ReloadingTls implements Closeable {
     }
 
     /**
-     * Reads the files.
+     * Loads and validates the certificate, key and CA files.
      *
-     * @throws IOException if the files are unusable: missing, damaged, no matching pair, or a certificate that nodes with
-     *     the same authorities would refuse
+     * @throws IOException if a file is missing or corrupt, the key does not match the certificate, or nodes with the
+     *     same CAs would reject the certificate
      */
     public static ReloadingTls open(PemFiles files) throws IOException {
         awaitValidity(files);
@@ -55,7 +55,10 @@ public final class ReloadingTls implements Closeable {
         return tls;
     }
 
-    /** A certificate that was issued a moment ago is not valid yet if the CA's clock is ahead. */
+    /**
+     * Waits for the certificate to become valid, if that takes at most a minute. A newly issued certificate is not yet
+     * valid if the CA's clock is ahead.
+     */
     private static void awaitValidity(PemFiles files) throws IOException {
         Instant start = CertificateChain.of(
                         PemFiles.certificates(files.certificate()), PemFiles.certificates(files.caCerts()))
@@ -67,17 +70,17 @@ public final class ReloadingTls implements Closeable {
         }
     }
 
-    /** The TLS configuration, which always uses the current files. */
+    /** Returns the key manager and trust manager, which always use the most recently loaded files. */
     public MutualTls managers() {
         return managers;
     }
 
-    /** Why the current files are unusable; empty if they are fine. */
+    /** Returns the reason why the latest reload failed, or empty if the current files are usable. */
     public Optional<String> problem() {
         return problem;
     }
 
-    /** The certificate in use. */
+    /** Returns the leaf certificate that is currently in use. */
     public X509Certificate certificate() {
         return path.get().leaf();
     }
@@ -86,12 +89,12 @@ public final class ReloadingTls implements Closeable {
         return path.get().expiry();
     }
 
-    /** Whether clients that connect to {@code host}, a DNS name or an IP address, accept the certificate. */
+    /** Returns whether the certificate is valid for {@code host}, a DNS name or an IP address. */
     public boolean isFor(String host) {
         return AlternativeNames.isFor(certificate(), host);
     }
 
-    /** Watches for changes until it is closed. */
+    /** Starts watching the files for changes and the certificate for expiry, until {@link #close}. */
     public void follow() {
         thread.every(FileWatcher.PERIOD_MILLIS, this::check);
         thread.every(WARN_MILLIS, this::warnOfItsEnd);
@@ -102,7 +105,6 @@ public final class ReloadingTls implements Closeable {
         thread.close();
     }
 
-    /** Checks for changes once. */
     void check() {
         watcher.check();
     }
@@ -123,7 +125,7 @@ public final class ReloadingTls implements Closeable {
         }
     }
 
-    /** Replaces the content only if all files are usable. */
+    /** Loads the files, and replaces the current certificate, key and CAs only if all files are usable. */
     private void read() throws IOException {
         watcher.watch(List.of(files.certificate(), files.key(), files.caCerts()));
         Credentials credentials = PemFiles.credentials(files.certificate(), files.key());

@@ -7,18 +7,18 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** A trust manager with one method to implement, where the JDK has six. */
+/** A base class that routes the six check methods of {@link X509ExtendedTrustManager} to one abstract method. */
 abstract class TrustManagerAdapter extends X509ExtendedTrustManager {
-    /** The check that the JDK asks for. */
+    /** The client or server check that the JDK requested, which can be run against any trust manager. */
     interface Check {
         void by(X509ExtendedTrustManager manager) throws CertificateException;
     }
 
     /**
-     * Rejects a certificate by an exception.
+     * Validates a peer's certificate chain, and throws to reject it.
      *
-     * @param chain as it was shown, the certificate itself first
-     * @param host that the certificate should be for; empty if there is none
+     * @param chain the chain that the peer presented, leaf first
+     * @param host the host that the certificate must be valid for, or empty for any host
      */
     abstract void check(X509Certificate[] chain, String host, Check check) throws CertificateException;
 

@@ -15,10 +15,13 @@ import java.util.Optional;
 
 /** The checks that a batch must pass before this node appends it to the log. Thread-safe. */
 public final class AppendPreconditions {
-    /** Long enough to read all requests that arrived while this node was paused. */
+    /**
+     * How long batches are rejected after a process pause: long enough to read all requests that arrived during the
+     * pause.
+     */
     private static final Duration AFTER_A_PAUSE = Duration.ofMillis(200);
 
-    /** At least the number of bytes that Ratis and the leader's time add to an entry. */
+    /** An upper bound for the bytes that Ratis and the leader's timestamp add to an entry. */
     private static final int SPARE_BYTES = 1024;
 
     private final RatisDivision division;
@@ -26,10 +29,14 @@ public final class AppendPreconditions {
     private final WriteAdmission admission;
     private final int entryBytesMax;
 
-    /** Whether this leader has requested the reports of the others since it last had none. */
+    /** True if the other members' entry size limits are unknown, and their reports have already been requested. */
     private volatile boolean hasAsked;
 
-    /** @param entryBytesMax size of the largest log entry that this node can store */
+    /**
+     * Creates the checks.
+     *
+     * @param entryBytesMax the size of the largest log entry that this node can store
+     */
     public AppendPreconditions(
             RatisDivision division, ClusterLogFormat commonFormat, WriteAdmission admission, int entryBytesMax) {
         this.division = division;
@@ -38,12 +45,12 @@ public final class AppendPreconditions {
         this.entryBytesMax = entryBytesMax;
     }
 
-    /** Returns why the batch must not be appended; empty if it may. */
+    /** Returns the reason to reject the batch, or empty if the batch may be appended. */
     public Optional<ProposeResult.Refused> refusal(Proposal batch) {
         if (!division.isReadyLeader()) {
             return Optional.of(new ProposeResult.NotAppended(notLeading()));
         }
-        // The sender may have given it up during the pause. A sender that still waits sends it again.
+        // The sender may have abandoned the batch during the pause. A sender that is still waiting retries.
         if (PauseDetector.ofThisProcess().endedWithin(AFTER_A_PAUSE)) {
             return Optional.of(new ProposeResult.NotAppended("the leader was paused and has just resumed"));
         }
@@ -54,12 +61,12 @@ public final class AppendPreconditions {
                         .map(ProposeResult.NoSpace::new));
     }
 
-    /** Each member must be able to read the entry, and to store an entry of its size. */
+    /** Returns a rejection unless every member can read the batch's log format and store an entry of its size. */
     private Optional<ProposeResult.Refused> unfitForAMember(Proposal batch) {
         int bytes = batch.entry().length + SPARE_BYTES;
         boolean isKnown = admission.knowsEntryLimits();
         if (!isKnown && !hasAsked) {
-            admission.askOthers(); // they are asked every second anyway, which is too late for the first pushes
+            admission.askOthers(); // the regular poll, once per second, is too late for the first pushes
         }
         hasAsked = !isKnown;
         boolean isReadByAll = CommandCodec.formatOf(batch.entry()) <= commonFormat.get();
@@ -83,7 +90,11 @@ public final class AppendPreconditions {
                 .map(ProposeResult.Unreadable::new);
     }
 
-    /** A member that ran out of memory over an entry would do so again at each start. What fits into the log unpacked is always taken. */
+    /**
+     * Returns an error message if the uncompressed batch is too large for any member's heap. A member that ran out of
+     * memory on an entry would do so again at every startup. A batch that would fit into the log uncompressed is always
+     * accepted.
+     */
     private Optional<String> unfitForAHeap(Proposal batch) {
         int bytes = batch.unpackedBytes();
         if ((bytes <= entryBytesMax && admission.refusesEntryBecause(bytes).isEmpty())
@@ -99,7 +110,7 @@ public final class AppendPreconditions {
         try {
             return CommandCodec.stores(batch.entry());
         } catch (IOException e) {
-            return true; // it is not ours; it was checked before that it can be read
+            return true; // not encoded by us, since its log format has already been checked
         }
     }
 

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.rpc.CallId;
 
 /**
- * Appends marks to the log: entries without a command. A mark that can be committed shows that the cluster works. Each node keeps its view as
- * of the last mark, so views can be compared while pushes continue. Thread-safe.
+ * Appends barrier entries, which are Raft log entries without commands. A committed barrier proves that the cluster can
+ * replicate. Each node retains its state view as of the last barrier, so that replicas can be compared while pushes
+ * continue. Thread-safe.
  */
 public final class BarrierAppender {
     private static final byte[] MARK = CommandCodec.encode(List.of());
@@ -26,10 +27,10 @@ public final class BarrierAppender {
     }
 
     /**
-     * Appends a mark if this node leads.
+     * Appends a barrier entry if this node is the leader.
      *
-     * @return its log index, once it is applied here; or {@link NotLeaderException}, or {@link NodeException} if the outcome
-     *     is unknown
+     * @return the entry's log index, once this node has applied it. The future fails with {@link NotLeaderException},
+     *     or with {@link NodeException} if the outcome is unknown
      */
     public CompletableFuture<Long> append() {
         if (!division.isReadyLeader()) {

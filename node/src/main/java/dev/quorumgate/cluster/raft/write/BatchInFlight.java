@@ -16,13 +16,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A batch from its first attempt until its result is known. All attempts have the same id, so the leader applies it once. A
- * command that ends meanwhile has an unknown outcome. For one thread.
+ * A batch of commands, from the first attempt to send it to the leader until its result is known. All attempts use the
+ * same ID, so the leader applies the batch only once. A command that times out or is abandoned meanwhile has an unknown
+ * outcome. Not thread-safe.
  */
 final class BatchInFlight {
     private static final Duration ATTEMPT_TIMEOUT_MIN = Duration.ofMillis(100);
 
-    /** Replaces a cancelled command: the deletion of a group that does not exist. */
+    /** The no-op that replaces a cancelled command. It deletes a group that does not exist. */
     private static final EncodedCommand NO_EFFECT = CommandCodec.encode(
             new Command.Delete(GroupingKey.of(Map.of("job", "none-2f1c9a04-7d5e-4b7e-9d0a-5a8e61c0b3f7"))));
 
@@ -49,7 +50,7 @@ final class BatchInFlight {
         return commands;
     }
 
-    /** Begins an attempt. */
+    /** Starts an attempt to replicate this batch. */
     CompletableFuture<ProposeResult> send(Batcher.Sender sender, SuspendAwareInstant now) {
         Duration attemptTimeout = attemptTimeout(now);
         CompletableFuture<ProposeResult> result;
@@ -63,8 +64,8 @@ final class BatchInFlight {
     }
 
     /**
-     * At most until the deadline of the commands. After that, they are reported as unknown, and might enter the log after
-     * newer pushes.
+     * Returns the timeout for the next attempt, capped at the commands' latest deadline. After that deadline their
+     * outcome is reported as unknown, and they could enter the log after newer pushes.
      */
     private Duration attemptTimeout(SuspendAwareInstant now) {
         Duration timeout = progress.timeout(now);
@@ -76,7 +77,6 @@ final class BatchInFlight {
         return nextAttemptTimeout.compareTo(most) < 0 ? nextAttemptTimeout : most;
     }
 
-    /** Records an attempt that did not succeed. */
     void failed(ProposeResult result) {
         if (result instanceof ProposeResult.Unknown unknown) {
             mayBeInLog = true;
@@ -89,15 +89,16 @@ final class BatchInFlight {
         }
     }
 
-    /** Whether any attempt had an unknown result. A later refusal does not change that. */
+    /** Returns whether any attempt had an unknown result, even if a later attempt was rejected. */
     boolean mayBeInLog() {
         return mayBeInLog;
     }
 
     /**
-     * Prepares the next attempt, and returns whether any command is left for it. Commands that are late or not wanted are
-     * replaced, because the attempt might store them after newer pushes. If an earlier attempt was stored, the leader returns
-     * the results of that one, so each command keeps its place.
+     * Prepares the next attempt, and returns whether any command is still pending.
+     *
+     * <p>Timed-out and abandoned commands become no-ops, because the retry could store them after newer pushes. Each
+     * command keeps its position, because the leader returns the original results if an earlier attempt was stored.
      */
     boolean prepareRetry(SuspendAwareInstant now) {
         expireLate(now);
@@ -116,18 +117,20 @@ final class BatchInFlight {
         return left > 0;
     }
 
-    /** Answers the late commands, and ends the attempt if it is overdue or no client waits for it. */
+    /**
+     * Fails the commands that have timed out, and aborts the current attempt if it is overdue or no client is waiting
+     * for it.
+     */
     void sweep(Batcher.Sender sender, SuspendAwareInstant now) {
         expireLate(now);
         if (unanswered().stream().noneMatch(each -> each.isWanted().getAsBoolean())) {
-            sender.withdraw(attempt.result); // it might still succeed, after newer pushes
+            sender.withdraw(attempt.result); // the attempt could still succeed, after newer pushes
         }
         if (attempt.begun.until(now).compareTo(attempt.timeout) >= 0) {
             sender.endOverdue(attempt.result);
         }
     }
 
-    /** Answers all commands that their outcome is unknown. */
     void giveUp(String reason) {
         commands.forEach(each -> each.fail(new OutcomeUnknownException(reason)));
     }

@@ -31,21 +31,23 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Sends the commands of this node to the leader in batches. While a batch is being replicated, new commands wait in the
- * {@link CommandQueue}, and leave together in the next one; {@link LingerPolicy} decides when. {@link ProposalForwarder} takes a batch to
- * the next step of a push, the {@link EntryAppender} of the leader.
+ * Sends this node's commands to the leader in batches. While a batch is being replicated, new commands accumulate in
+ * the {@link CommandQueue}, and {@link LingerPolicy} decides when to send them. {@link ProposalForwarder} delivers each
+ * batch to the leader's {@link EntryAppender}.
  *
- * <p>A batch that may be in the log is sent again with the same id until its commands time out; the leader applies it exactly
- * once. A batch that is certainly not in the log is dissolved, and its commands wait for the next batch. So a command that was
- * reported as not stored is in no batch that could still be stored.
+ * <p>A batch that may be in the log is retried with the same ID until its commands time out; the leader applies it
+ * exactly once. A batch that is definitely not in the log is discarded, and its commands return to the queue. A command
+ * that was reported as not stored can therefore never be stored later.
  *
- * <p>Before each attempt, a command must still be in time and wanted. After a pause of this process, its client may have left
- * long ago, and newer pushes may have arrived through other nodes.
+ * <p>Timed-out and abandoned commands are dropped before each attempt. After a process pause, their clients may have
+ * left long ago, and newer pushes may have arrived through other nodes.
  *
- * <p>Only the thread {@code command-log} uses the state.
+ * <p>The mutable state is confined to the {@code command-log} thread.
  */
 public final class Batcher implements CommandLog, AutoCloseable {
-    /** The number of batches that are replicated at the same time. More would only make batches smaller. */
+    /**
+     * The maximum number of batches that are replicated concurrently. A higher limit would only make batches smaller.
+     */
     private static final int IN_FLIGHT_MAX = 2;
 
     private static final Duration LINGER_PER_COMMAND = Duration.ofNanos(500_000);
@@ -67,43 +69,54 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private final CommandQueue waiting;
     private final List<BatchInFlight> batches = new ArrayList<>();
 
-    /** The number of {@link #batches}, and of those that were dissolved a moment ago. */
+    /** The size of {@link #batches}, plus the discarded batches whose retry delay has not yet elapsed. */
     private int inFlight;
 
     private long lastCallId;
     private boolean sweeping;
 
-    /** The highest format of a command that was applied, which shows that all members read it. Any thread reads this. */
+    /** The highest log format of any applied command, which all members can therefore read. Read by any thread. */
     private volatile int appliedFormat = LogFormat.READ_BY_ALL;
 
-    /** Makes one attempt to replicate a batch, wherever the leader is. The future never completes exceptionally. */
+    /**
+     * Delivers batches to the current leader, one attempt per call. The returned futures never complete exceptionally.
+     */
     public interface Sender {
         CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout);
 
         /** Cancels an attempt whose clients have all disconnected, if that can still keep the batch out of the log. */
         void withdraw(CompletableFuture<ProposeResult> attempt);
 
-        /** Ends an attempt whose timeout has passed, unless it ends by itself. */
+        /** Completes an attempt whose timeout has elapsed, unless the attempt enforces its own deadline. */
         void endOverdue(CompletableFuture<ProposeResult> attempt);
 
-        /** Ends hopeless attempts. Called several times a second while there are commands. */
+        /**
+         * Aborts the attempts that may never get a response. Called several times per second while commands are
+         * pending.
+         */
         void check();
 
-        /** How long this node has known no leader; zero if it knows one. */
+        /** Returns how long this node has been without a known leader, or zero if it knows the leader. */
         Duration leaderless();
 
-        /** The index of the last entry that this node has applied. */
+        /** Returns the index of the last log entry that this node has applied. */
         long appliedIndex();
 
-        /** The highest format of the entries that this node has applied. All members read it. */
+        /**
+         * Returns the highest log format of the entries that this node has applied. All members can read this format.
+         */
         int logFormat();
     }
 
     /**
-     * @param commandBytesMax size of the largest command, encoded
-     * @param timeout how long a command is held and retried while the log makes no {@link CommandTimeoutPolicy}
-     * @param clock for the deadlines of commands
-     * @param refusal why this node must not store anything, for example because another cluster has it as a member; usually empty
+     * Creates a batcher.
+     *
+     * @param commandBytesMax the maximum encoded size of a command
+     * @param timeout how long a command is queued and retried while the log makes no progress; see
+     *     {@link CommandTimeoutPolicy}
+     * @param clock the clock for command deadlines
+     * @param refusal supplies the reason why this node must reject all writes, for example because another cluster
+     *     lists it as a member; normally empty
      */
     public Batcher(
             int commandBytesMax,
@@ -121,7 +134,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
-        // During an upgrade, only a push that would be refused otherwise is packed.
+        // During an upgrade, a push is compressed only if it would otherwise be rejected.
         EncodedCommand encoded = CommandCodec.encode(
                 command,
                 sender.logFormat() >= LogFormat.CHECKS
@@ -131,7 +144,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
             return CompletableFuture.failedFuture(new CommandTooLargeException("it takes " + encoded.size()
                     + " bytes in the log, with the grouping labels on each metric; the limit is " + commandBytesMax));
         }
-        // commands that a leader of an earlier version refuses must not delay others that may be in the log already
+        // A command that an older leader rejects must not delay others, which may already be in the log.
         boolean alone = encoded.format() > appliedFormat || encoded.unpackedBytes() > 0;
         PendingCommand arrived = new PendingCommand(
                 encoded,
@@ -146,7 +159,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         return arrived.outcome();
     }
 
-    /** The size of the commands that have no outcome yet. */
+    /** Returns the total size of the commands that have no outcome yet. */
     public long heldBytes() {
         return held.bytes();
     }
@@ -163,7 +176,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
                 send(batch);
             }
         }
-        // While commands wait, a timer or the end of a batch wakes this thread anyway.
+        // While commands are queued, a timer or a completed batch wakes this thread anyway.
         int enough =
                 inFlight > 0 ? LingerPolicy.ENOUGH_COMMANDS : Math.min(linger.expected(), LingerPolicy.ENOUGH_COMMANDS);
         int missing = inFlight < IN_FLIGHT_MAX ? Math.max(1, enough - waiting.size()) : Integer.MAX_VALUE;
@@ -205,7 +218,10 @@ public final class Batcher implements CommandLog, AutoCloseable {
         }
     }
 
-    /** Gives each command its outcome. Those that the state machine has deferred wait for the next batch. */
+    /**
+     * Completes the commands of an applied batch with their outcomes, and requeues the commands that the state machine
+     * deferred.
+     */
     private void answer(BatchInFlight batch, ProposeResult.Applied applied) {
         List<PendingCommand> commands = batch.commands();
         List<Outcome> outcomes;
@@ -224,10 +240,10 @@ public final class Batcher implements CommandLog, AutoCloseable {
             dissolve(batch, "the cluster is busy with other large requests");
             return;
         }
-        waiting.expireLate(clock.get()); // after a pause of this process, an old answer must not revive them
+        waiting.expireLate(clock.get()); // after a process pause, a stale response must not extend their deadlines
         progress.stored(clock.get());
         waiting.putBack(deferred);
-        finish(batch); // before the answers, so that the next batch does not wait
+        finish(batch); // first, so that the next batch does not wait for the callbacks
         for (int i = 0; i < commands.size(); i++) {
             if (outcomes.get(i) instanceof Outcome.Forgotten) {
                 commands.get(i).fail(new OutcomeUnknownException("the leader no longer has the result"));
@@ -245,7 +261,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         }
     }
 
-    /** Its commands continue to wait, and its slot is free after a pause. */
+    /** Discards the batch, returns its commands to the queue, and frees its in-flight slot after the retry delay. */
     private void dissolve(BatchInFlight batch, String reason) {
         batches.remove(batch);
         waiting.setLastRefusal(reason);
@@ -256,7 +272,10 @@ public final class Batcher implements CommandLog, AutoCloseable {
         });
     }
 
-    /** The leader cannot read one of the commands. Each is sent on its own, so that only that one fails. */
+    /**
+     * Splits a batch that contains an unsupported command into single-command batches, so that only the unsupported
+     * command fails.
+     */
     private void singleOut(BatchInFlight batch, String reason) {
         if (batch.commands().size() == 1) {
             batch.commands().get(0).fail(new NotAppendedException(reason));
@@ -267,7 +286,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         finish(batch);
     }
 
-    /** Disks are full, so pushes are refused, and deletions are sent with the next batch. */
+    /** Handles a batch that was rejected for lack of disk space: fails its pushes, and requeues its deletions. */
     private void goOnWithoutPushes(BatchInFlight batch, String reason) {
         for (PendingCommand each : batch.commands()) {
             if (each.command().stores()) {
@@ -291,7 +310,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         }
     }
 
-    /** Answers commands that have timed out. Repeats while there are any commands. */
+    /** Fails the commands that have timed out. Runs periodically while any command is pending. */
     private void sweep() {
         sweeping = false;
         waiting.addFrom(arrivals);
@@ -303,7 +322,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         sendMore();
     }
 
-    /** Answers all commands that have no outcome yet. */
+    /** Fails all pending commands, and stops the batcher's thread. */
     @Override
     public void close() {
         arrivals.close();

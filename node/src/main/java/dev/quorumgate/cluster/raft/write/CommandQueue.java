@@ -13,17 +13,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The commands that wait for a batch, and thus are certainly not in the log. A command leaves the queue in a batch, when it is
- * late, or when it is not wanted any more. For one thread.
+ * The commands that are waiting to be batched, and are therefore definitely not in the Raft log. A command leaves the
+ * queue when it joins a batch, times out or is abandoned. Not thread-safe.
  */
 final class CommandQueue {
-    /** Cold nodes need about a second for so many. A larger batch would outlast its attempt, and save little. */
+    /**
+     * Nodes that have not warmed up need about a second for a batch of this many commands. A larger batch would exceed
+     * the attempt timeout, and save little.
+     */
     private static final int BATCH_COMMANDS_MAX = 128;
 
-    /** A batch with a single command may be larger. */
+    /** The size limit of a batch. A batch with a single command may exceed it. */
     static final int BATCH_BYTES_MAX = 1 << 20;
 
-    /** The minimum time that a command waits for a leader, however long there has been none. */
+    /** The minimum time that a command waits for a leader, however long this node has been leaderless. */
     private static final Duration WAIT_WITHOUT_LEADER_MIN = Duration.ofSeconds(1);
 
     private final Duration timeout;
@@ -32,7 +35,7 @@ final class CommandQueue {
     private final Supplier<Optional<String>> refusal;
     private final Deque<PendingCommand> waiting = new ArrayDeque<>();
 
-    /** Why the latest batch was not stored; empty if a later one was. */
+    /** The reason why the latest batch was rejected, or empty if a batch has been stored since. */
     private String lastRefusal = "";
 
     CommandQueue(
@@ -58,7 +61,7 @@ final class CommandQueue {
         arrivals.drainTo(waiting);
     }
 
-    /** Puts the unanswered ones of these commands before all others, in their order. */
+    /** Returns commands to the front of the queue in their original order, skipping completed commands. */
     void putBack(List<PendingCommand> commands) {
         for (int i = commands.size() - 1; i >= 0; i--) {
             if (!commands.get(i).isAnswered()) {
@@ -67,12 +70,15 @@ final class CommandQueue {
         }
     }
 
-    /** Sets the reason that is reported for commands that time out. It is empty after a batch was stored. */
+    /** Sets the reason to report for commands that time out. Pass an empty string after a batch has been stored. */
     void setLastRefusal(String reason) {
         lastRefusal = reason;
     }
 
-    /** Takes the first commands that fit into a batch. The result is empty if none of them may be sent any more. */
+    /**
+     * Removes and returns as many commands from the head of the queue as fit into a batch. Timed-out and abandoned
+     * commands are failed instead, so the result may be empty.
+     */
     List<PendingCommand> takeBatch(SuspendAwareInstant now) {
         Duration waitMax = waitMax(now);
         SuspendAwareInstant lastStored = progress.lastStored();
@@ -116,8 +122,8 @@ final class CommandQueue {
     }
 
     /**
-     * How long a command may wait. This includes the time without a leader before it arrived, so that a load balancer that
-     * tries one node after the other gets an answer before its client gives up.
+     * Returns how long a command may stay queued. Time without a leader before the command arrived also counts, so that
+     * a load balancer that tries each node in turn gets a response before its client gives up.
      */
     private Duration waitMax(SuspendAwareInstant now) {
         boolean isShort = leaderless.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;

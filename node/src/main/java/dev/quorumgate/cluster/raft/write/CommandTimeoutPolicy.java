@@ -7,16 +7,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a command times out. A wait behind other commands does not count while the log stores them, so load alone
- * causes no timeout. If the log stores nothing, each command fails at the same time after its arrival, wherever it has waited. Thread-safe.
+ * Decides when a pending command times out. Time spent behind other commands does not count while the Raft log keeps
+ * storing them, so load alone causes no timeout. If the log is stalled, every command fails a fixed time after its
+ * arrival, regardless of where it was queued. Thread-safe.
  */
 final class CommandTimeoutPolicy {
-    /** After this time without any command, an earlier failure says nothing about the log. */
+    /** After this long without commands, an earlier failure no longer indicates that the log is stalled. */
     private static final Duration IDLE = Duration.ofSeconds(1);
 
     /**
-     * A batch may wait behind those of other nodes, so it gets this much more time while the log grows. It gets no more than that, because its
-     * way to the leader may be broken, and because the leader recognizes a repeated batch only for {@link RaftSettings#retriedFor}.
+     * The extra time that a batch gets while the log is growing, because it may be queued behind other nodes' batches.
+     * The extension is bounded because the connection to the leader may be broken, and because the leader deduplicates
+     * retries only for {@link RaftSettings#retriedFor}.
      */
     static final Duration BEHIND_OTHERS = RaftSettings.TRY_TIMEOUT_MAX;
 
@@ -28,7 +30,12 @@ final class CommandTimeoutPolicy {
     private SuspendAwareInstant busySince;
     private SuspendAwareInstant lastStored;
 
-    /** @param wasPausedWithin whether this process was paused. Its commands get no more time then, because newer ones may have passed them */
+    /**
+     * Creates the policy.
+     *
+     * @param wasPausedWithin tests whether this process was paused within the given time. Timeouts are not extended
+     *     after a pause, because newer commands may have overtaken the pending commands
+     */
     CommandTimeoutPolicy(Duration timeout, SuspendAwareInstant now, Predicate<Duration> wasPausedWithin) {
         this.timeout = timeout;
         this.wasPausedWithin = wasPausedWithin;
@@ -37,7 +44,10 @@ final class CommandTimeoutPolicy {
         lastStored = now;
     }
 
-    /** Returns the arrival of a new command. Its wait elsewhere counts only as far as other commands were waiting for the log. */
+    /**
+     * Records a new command, and returns the time from which its timeout counts. Time that the command has already
+     * waited counts only for the period in which other commands were waiting for the log.
+     */
     synchronized SuspendAwareInstant arrival(SuspendAwareInstant now, Duration waited) {
         if (lastBusy.until(now).compareTo(IDLE) > 0) {
             busySince = now;
@@ -47,7 +57,7 @@ final class CommandTimeoutPolicy {
         return now.minus(waited).orLater(busySince);
     }
 
-    /** Records that commands are still waiting, and the index of the last entry that this node has applied. */
+    /** Records that commands are still pending, along with this node's applied log index. */
     synchronized void busy(SuspendAwareInstant now, long index) {
         lastBusy = now;
         if (appliedIndex >= 0 && index > appliedIndex) {

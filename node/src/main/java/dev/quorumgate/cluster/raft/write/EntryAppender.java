@@ -30,15 +30,16 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches to the log of this leader, in three steps: it admits a batch if it passes the {@link AppendPreconditions}, joins the
- * batches of all members that arrive at about the same time, and appends them as one entry. An entry costs about as much as
- * ten pushes. Ratis replicates the entry, and hands it to the next step of a push, {@link GroupStateMachine}. Thread-safe.
+ * Appends command batches to the leader's Raft log. Batches from all members that pass the {@link AppendPreconditions}
+ * and arrive at about the same time are merged into one entry, because an entry costs about as much as ten pushes.
+ * Ratis replicates the entry, and passes it to {@link GroupStateMachine}. Thread-safe.
  *
- * <p>Each batch is applied once, however often it is sent. If it was applied recently or is under way, it gets the results of that attempt.
- * After a failure that leaves open whether an entry is in the log, its batches are not appended again in the same term. The leader of a later
- * term applies its whole log before it accepts batches.
+ * <p>Each batch is applied once, however often it is retried. A retry of a batch that is in flight or was recently
+ * applied gets the original results. If a failure leaves it unknown whether an entry is in the log, its batches are not
+ * appended again in the same term. The leader of a later term applies its whole log before it accepts batches.
  *
- * <p>Batches enter the log in the order and in the term of their arrival, or not at all. So the wait here never puts a push behind a newer one.
+ * <p>Batches enter the log in arrival order and in the term in which they arrived, or not at all. Queuing here
+ * therefore never puts a push behind a newer push.
  */
 public final class EntryAppender implements AutoCloseable {
     /** Four entries of the largest size are within Ratis's limit for pending writes. */
@@ -62,7 +63,7 @@ public final class EntryAppender implements AutoCloseable {
     private final LingerPolicy linger = new LingerPolicy(LINGER_PER_BATCH, System::nanoTime, thread::later);
     private final Deque<Attempt> waiting = new ArrayDeque<>();
 
-    /** The batches of this term that wait, are under way, or ended with an unknown result. */
+    /** The current term's batches that are queued, are in flight, or have an unknown result. */
     private final Map<Proposal.Id, Attempt> attempts = new HashMap<>();
 
     private long term;
@@ -73,8 +74,10 @@ public final class EntryAppender implements AutoCloseable {
             Proposal batch, int commands, SuspendAwareInstant arrived, CompletableFuture<ProposeResult> result) {}
 
     /**
-     * @param checks {@link AppendPreconditions#refusal}
-     * @param sharing whether all members can read entries with several batches
+     * Creates the appender.
+     *
+     * @param checks returns the reason to reject a batch, as {@link AppendPreconditions#refusal} does
+     * @param sharing returns true if all members can read entries that contain several batches
      */
     public EntryAppender(
             LeaderLog log,
@@ -87,7 +90,7 @@ public final class EntryAppender implements AutoCloseable {
         this.sharing = sharing;
     }
 
-    /** Appends a batch soon. The result never completes exceptionally. */
+    /** Appends a batch asynchronously. The returned future never completes exceptionally. */
     public CompletableFuture<ProposeResult> append(Proposal batch) {
         Optional<ProposeResult.Refused> refusal = checks.apply(batch);
         if (refusal.isPresent()) {
@@ -103,12 +106,12 @@ public final class EntryAppender implements AutoCloseable {
         return result;
     }
 
-    /** The number of entries that were appended here and applied. */
+    /** Returns the number of entries that this node has appended and applied. */
     public long commits() {
         return commits.sum();
     }
 
-    /** Their total time. */
+    /** Returns the total latency, from append to apply, of all entries that this node has committed. */
     public Duration commitTime() {
         return Duration.ofNanos(commitNanos.sum());
     }
@@ -137,7 +140,10 @@ public final class EntryAppender implements AutoCloseable {
         return attempt.result;
     }
 
-    /** Returns whether this node leads. Refuses the waiting batches if the term of their arrival is over. */
+    /**
+     * Returns whether this node is the leader. Rejects all queued batches if the term has changed or leadership was
+     * lost.
+     */
     private boolean checkLeadership() {
         long now = log.term();
         boolean leads = log.isReadyLeader();
@@ -147,14 +153,17 @@ public final class EntryAppender implements AutoCloseable {
         }
         if (now != term) {
             attempts.clear();
-            inFlight = 0; // Ratis may never answer for an earlier term
+            inFlight = 0; // Ratis may never complete the appends of an earlier term
 
             term = now;
         }
         return leads;
     }
 
-    /** Their senders may have given up, and a stalled log must not fill the heap. A sender that still waits sends its batch again. */
+    /**
+     * Rejects the batches that have been queued for too long. Their senders may have given up, and a stalled log must
+     * not fill the heap. A sender that is still waiting retries.
+     */
     private void refuseOverdue() {
         while (!waiting.isEmpty() && waiting.element().arrived.isPast(RaftSettings.TRY_TIMEOUT)) {
             end(waiting.remove(), new ProposeResult.NotAppended("the leader is still busy with earlier pushes"));
@@ -177,7 +186,7 @@ public final class EntryAppender implements AutoCloseable {
                 || attempt.commands >= LingerPolicy.ENOUGH_COMMANDS;
     }
 
-    /** Takes the first batch, and those behind it that fit. */
+    /** Dequeues the first batch, and as many following batches as fit into {@code bytesMax}. */
     private List<Attempt> nextBatches(int bytesMax) {
         List<Attempt> next = new ArrayList<>();
         long bytes = 0;
@@ -189,7 +198,7 @@ public final class EntryAppender implements AutoCloseable {
     }
 
     private void appendEntry(List<Attempt> batches) {
-        // An entry with one batch has its id, so that a leader of an earlier version recognizes it too.
+        // A single-batch entry keeps the batch's ID, so that a leader that runs an older version recognizes it too.
         Proposal entry = batches.size() == 1
                 ? batches.get(0).batch
                 : new Proposal(
@@ -237,9 +246,9 @@ public final class EntryAppender implements AutoCloseable {
     }
 
     /**
-     * Whether Ratis throws this only before it changes the log. NotLeaderException and ResourceUnavailableException are
-     * excluded: a leader that steps down returns the first for entries that it has appended, and the second is also thrown
-     * after appending.
+     * Returns whether Ratis throws the exception only before it changes the log. This is not true of
+     * {@code NotLeaderException}, which a leader that steps down returns for entries that it has appended, nor of
+     * {@code ResourceUnavailableException}, which is also thrown after appending.
      */
     private static boolean isBeforeAppending(Throwable cause) {
         return cause instanceof LeaderNotReadyException

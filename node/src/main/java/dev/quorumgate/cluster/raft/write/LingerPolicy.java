@@ -5,23 +5,29 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Decides how long a batch waits for more items. Busy clients send their next push right after a response. So when a batch has ended, the
- * next one waits a moment for as many items to come back. A single client never waits, and neither does a push after a pause. For one
- * thread.
+ * Decides how long a batch lingers, that is, waits for more items before it is sent. Busy clients push again right
+ * after a response, so when a batch completes, the next batch waits briefly for the same number of new items. A single
+ * client never waits, and neither does a push after an idle period. Not thread-safe.
  */
 final class LingerPolicy {
-    /** After this time, a batch leaves although the previous one is still under way. That helps with slow disks and networks. */
+    /**
+     * The delay after which a batch is sent even though the previous batch is still in flight. Overlapping helps with
+     * slow disks and networks.
+     */
     static final Duration OVERLAP_AFTER = Duration.ofMillis(50);
 
     static final Duration WAIT_MAX = Duration.ofMillis(10);
 
-    /** Batches of this size show a saturated node, where an entry costs most, and where clients take longer to come back. */
+    /**
+     * The batch size that indicates a saturated node, on which log entries cost the most and clients take longer to
+     * push again.
+     */
     private static final int SATURATED_COMMANDS = 8;
 
     private static final Duration SATURATED_PER_COMMAND = Duration.ofMillis(1);
     static final Duration SATURATED_WAIT_MAX = Duration.ofMillis(50);
 
-    /** A batch with this number of commands is worth an entry of its own, and does not wait for more. */
+    /** The number of commands at which a batch justifies its own log entry, and is sent without lingering. */
     static final int ENOUGH_COMMANDS = 24;
 
     private final long nanosEach;
@@ -33,8 +39,10 @@ final class LingerPolicy {
     private long timerAt;
 
     /**
-     * @param each how long to wait for each item of a small previous batch
-     * @param timer runs an action on the same thread after a delay
+     * Creates the policy.
+     *
+     * @param each the linger time per item of the previous batch, if that batch was small
+     * @param timer runs an action on the calling thread after a delay
      */
     LingerPolicy(Duration each, LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
         this.nanosEach = each.toNanos();
@@ -44,12 +52,17 @@ final class LingerPolicy {
         this.sentAt = timerAt;
     }
 
-    /** Records that a batch has left. */
     void sent() {
         sentAt = nanoTime.getAsLong();
     }
 
-    /** Records that a batch of {@code count} items, which held these commands, has ended while other items were waiting. */
+    /**
+     * Records a completed batch, which determines how long the next batch lingers.
+     *
+     * @param count the number of items in the batch
+     * @param commands the total number of commands in those items
+     * @param waiting the number of items that are already queued for the next batch
+     */
     void ended(int count, int commands, int waiting) {
         expected = waiting + count;
         long wait = commands < SATURATED_COMMANDS
@@ -59,10 +72,11 @@ final class LingerPolicy {
     }
 
     /**
-     * Returns whether the next batch should wait. If so, {@code retry} runs at the end of the wait or earlier.
+     * Returns whether the next batch should wait for more items. If so, {@code retry} runs at the end of the wait or
+     * earlier.
      *
-     * @param waiting the number of items that it has so far
-     * @param inFlight the number of batches under way
+     * @param waiting the number of items queued for the next batch
+     * @param inFlight the number of batches in flight
      */
     boolean holds(int waiting, int inFlight, Runnable retry) {
         if (inFlight == 0 && waiting >= expected) {
@@ -80,7 +94,7 @@ final class LingerPolicy {
         return true;
     }
 
-    /** The number of items that end the wait early. */
+    /** Returns the number of queued items at which the next batch stops lingering. */
     int expected() {
         return expected;
     }

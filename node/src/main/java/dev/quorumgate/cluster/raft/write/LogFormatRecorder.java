@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Appends an entry without commands when the leader learns that all members read a higher format. Otherwise the cluster
+ * Appends an empty entry when the leader learns that all members support a higher log format. Otherwise the cluster
  * would fall back to the old format if it lost a member before its next write. Thread-safe.
  */
 public final class LogFormatRecorder {
@@ -20,10 +20,13 @@ public final class LogFormatRecorder {
         this.markers = markers;
     }
 
-    /** Appends the entry if it is needed and this node leads. After a failure, the next call tries again. */
+    /**
+     * Appends an empty entry if this node is the leader and the cluster's log format is not yet recorded. After a
+     * failure, the next call retries.
+     */
     public void record() {
         if (format.isUnrecorded() && isUnderWay.compareAndSet(false, true)) {
-            // Ratis may never answer if the term ends.
+            // Ratis may never respond if the term ends.
             Futures.whenDone(
                     markers.append().orTimeout(RaftSettings.TRY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
                     (index, failure) -> isUnderWay.set(false));

@@ -8,10 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * A command whose client waits for the outcome.
+ * A command whose client is waiting for the outcome.
  *
- * @param isWanted whether it may still get into the log
- * @param alone whether it needs a batch of its own
+ * @param isWanted returns false once the command must no longer be appended, for example because its client has
+ *     disconnected
+ * @param alone true if the command must not share a batch with other commands
  */
 record PendingCommand(
         EncodedCommand command,
@@ -19,12 +20,12 @@ record PendingCommand(
         BooleanSupplier isWanted,
         CompletableFuture<Outcome> outcome,
         boolean alone) {
-    /** The same command in a separate batch. */
+    /** Returns a copy of this command that must be sent in a separate batch. */
     PendingCommand onItsOwn() {
         return new PendingCommand(command, arrived, isWanted, outcome, true);
     }
 
-    /** The same command, whose timeout counts from this moment at the earliest. */
+    /** Returns a copy of this command whose timeout starts no earlier than the given time. */
     PendingCommand since(SuspendAwareInstant moment) {
         return new PendingCommand(command, arrived.orLater(moment), isWanted, outcome, alone);
     }

@@ -10,7 +10,11 @@ final class PendingCommandLimiter {
     private static final int COMMANDS_MAX = 20_000;
     private static final int SMALL_BYTES = 64 << 10;
 
-    /** The client of a packed command still holds its families. Like a parser it borrows, so that a few large workers can push together. */
+    /**
+     * A compressed command counts as at least its uncompressed size divided by this factor, because the caller still
+     * holds the metric families. As in parsing, the budget is overcommitted so that a few large pushes can run
+     * concurrently.
+     */
     private static final int BORROWED_TIMES = 4;
 
     private final long bytesMax;
@@ -18,15 +22,19 @@ final class PendingCommandLimiter {
     private final AtomicLong smallBytes = new AtomicLong();
     private final AtomicLong largeBytes = new AtomicLong();
 
-    /** @param bytesMax a single large command may exceed it */
+    /**
+     * Creates the limiter.
+     *
+     * @param bytesMax the limit on the total size of pending commands, which a single large command may exceed
+     */
     PendingCommandLimiter(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** Counts a command until it is answered. If there is no room for it, it fails at once. */
+    /** Counts a command against the limits until it completes, or fails it immediately if it would exceed a limit. */
     void hold(PendingCommand held) {
         int bytes = Math.max(held.command().size(), held.command().unpackedBytes() / BORROWED_TIMES);
-        // Small commands are counted apart, so that large ones cannot crowd them out.
+        // Small commands are counted separately, so that large commands cannot crowd them out.
         AtomicLong ofItsSize = bytes <= SMALL_BYTES ? smallBytes : largeBytes;
         Futures.whenDone(held.outcome(), (done, failure) -> {
             heldCommands.decrementAndGet();

@@ -21,15 +21,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the batches of the {@link Batcher} to the {@link EntryAppender} of the leader: within this process, over the network,
- * or through another member while this node cannot reach the leader but others can. Called by the thread of the batcher.
+ * Delivers batches from the {@link Batcher} to the leader's {@link EntryAppender}: in-process, over the network, or
+ * relayed by another member if only this node cannot reach the leader. Called on the batcher's thread.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // compares futures by identity
 public final class ProposalForwarder implements Batcher.Sender {
-    /** The pause between two batches through members that cannot reach the leader either, as in an election. */
+    /**
+     * The delay before relaying again after a relay member could not reach the leader either, as during an election.
+     */
     private static final Duration RELAY_PAUSE = Duration.ofMillis(250);
 
-    /** How long another member may take to show that it is reachable. */
+    /** The timeout of the probe that checks whether a relay member is reachable. */
     private static final Duration GREETING = Duration.ofSeconds(1);
 
     private final PeerLink link;
@@ -41,22 +43,26 @@ public final class ProposalForwarder implements Batcher.Sender {
     private volatile @Nullable Local local;
 
     /**
-     * The batches that were sent to other nodes, with the leader that this node knew then. Without one, they went to another
-     * member.
+     * The attempts in flight to other nodes, each mapped to the leader that it was sent to, or to empty if it was
+     * relayed.
      */
     private final Map<CompletableFuture<ProposeResult>, Optional<Member>> underWay = new ConcurrentHashMap<>();
 
-    /** The last leader that this node heard from. It is the last member to ask for forwarding. */
+    /** The most recently known leader, which is the last choice for a relay. */
     private Optional<Member> lastLeader = Optional.empty();
 
-    /** The member that forwards batches; the next one is tried after a failure. */
+    /** The index of the member that relays batches. Advances after a failure. */
     private final AtomicInteger relay = new AtomicInteger();
 
     private volatile @Nullable SuspendAwareInstant relayRefused;
 
     private record Local(RatisDivision division, EntryAppender appender, Supplier<Duration> leaderless) {}
 
-    /** @param whyNotStarted the reason for which batches are refused until {@link #open} */
+    /**
+     * Creates the forwarder.
+     *
+     * @param whyNotStarted supplies the reason with which batches are rejected until {@link #open} is called
+     */
     public ProposalForwarder(
             PeerLink link,
             Supplier<String> whyNotStarted,
@@ -69,9 +75,9 @@ public final class ProposalForwarder implements Batcher.Sender {
     }
 
     /**
-     * Begins to send, once Raft runs.
+     * Starts delivering batches. Call this once Raft is running.
      *
-     * @param leaderless answers {@link #leaderless}
+     * @param leaderless supplies how long this node has been without a known leader
      */
     public void open(RatisDivision division, EntryAppender appender, Supplier<Duration> leaderless) {
         local = new Local(division, appender, leaderless);
@@ -93,7 +99,10 @@ public final class ProposalForwarder implements Batcher.Sender {
                 : watched(leader, link.propose(leader.get(), proposal, false, timeout));
     }
 
-    /** A node that has stepped aside may be unable to store a new term, so the leader that it knows may be outdated. */
+    /**
+     * Returns the known leader, or empty if the leader is unreachable or this node has fenced itself. A fenced node may
+     * be unable to persist a new term, so its known leader may be stale.
+     */
     private Optional<Member> usableLeader(Local raft) {
         FencingState now = participation.get();
         return raft.division
@@ -101,7 +110,10 @@ public final class ProposalForwarder implements Batcher.Sender {
                 .filter(leader -> !now.isAside() && !now.unreachable().contains(leader.id()));
     }
 
-    /** Calls to other nodes have a deadline. Attempts of this leader have none, because a timer for each batch would wake another thread. */
+    /**
+     * Times out an attempt that this node is appending as leader. Remote calls have their own deadline, but local
+     * attempts do not, because a timer per batch would wake another thread.
+     */
     @Override
     public void endOverdue(CompletableFuture<ProposeResult> attempt) {
         if (!underWay.containsKey(attempt)) {
@@ -114,8 +126,8 @@ public final class ProposalForwarder implements Batcher.Sender {
     }
 
     /**
-     * Cancels batches that were sent to a leader that this node does not hear from any more, because their response may never arrive. Also
-     * cancels batches that were forwarded, once there is a leader again.
+     * Aborts attempts to a leader that has changed or is unreachable, because the response may never arrive. Also
+     * aborts relayed attempts once a leader is known again.
      */
     @Override
     public void check() {
@@ -131,7 +143,7 @@ public final class ProposalForwarder implements Batcher.Sender {
         });
     }
 
-    /** Cancels only attempts to reach another node. This node may already have put a batch into its own log. */
+    /** Cancels the attempt only if it was sent to another node. A local attempt may already be in this node's log. */
     @Override
     public void withdraw(CompletableFuture<ProposeResult> attempt) {
         if (underWay.containsKey(attempt)) {
@@ -174,7 +186,7 @@ public final class ProposalForwarder implements Batcher.Sender {
         int chosen = relay.get();
         Member other = others.get(Math.floorMod(chosen, others.size()));
         CompletableFuture<ProposeResult> result = new CompletableFuture<>();
-        // a batch must not wait in a broken connection, because it could arrive after newer pushes
+        // Probe first: a batch that waits in a broken connection could arrive after newer pushes.
         Futures.whenDone(link.currentTerm(other, GREETING), (term, failure) -> {
             if (term == null) {
                 result.complete(noLeader);

@@ -1,5 +1,5 @@
 /**
- * Takes commands from the node that received them to the log of the leader. Start at
+ * The write path, which delivers commands from the receiving node to the leader's Raft log. Start at
  * {@link dev.quorumgate.cluster.raft.write.Batcher}, then {@link dev.quorumgate.cluster.raft.write.EntryAppender}.
  */
 @NullMarked
