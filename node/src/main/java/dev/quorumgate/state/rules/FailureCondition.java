@@ -13,14 +13,15 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * A comparison of a pushed metric with a number, from {@code failed_when}. It is met if it is true for any series.
+ * A {@code failed_when} condition, which compares a pushed metric with a threshold. The condition is met if the
+ * comparison is true for any selected series.
  *
- * @param metric a name, which may end in the {@code _count} or {@code _sum} of a histogram or summary
- * @param labels selects the series
- * @param text the comparison for people, with the number as it was written
+ * @param metric the metric name, which may be the {@code _count} or {@code _sum} of a histogram or summary
+ * @param labels selects the series to compare
+ * @param text the human-readable condition, with the threshold as the operator wrote it
  */
 public record FailureCondition(String metric, GroupSelector labels, Comparison comparison, double number, String text) {
-    /** As in PromQL, only {@code !=} is true for NaN. */
+    /** A comparison operator. As in PromQL, only {@code !=} is true for NaN. */
     public enum Comparison {
         EQUAL("=="),
         NOT_EQUAL("!="),
@@ -55,7 +56,9 @@ public record FailureCondition(String metric, GroupSelector labels, Comparison c
         return Optional.empty();
     }
 
-    /** Returns the name of the histogram or summary that has the metric as a part; an empty text if there can be none. */
+    /**
+     * Returns the metric name without its {@code _count} or {@code _sum} suffix, or an empty string if it has neither.
+     */
     public String distribution() {
         return metric.endsWith("_count") || metric.endsWith("_sum") ? metric.substring(0, metric.lastIndexOf('_')) : "";
     }
@@ -68,12 +71,12 @@ public record FailureCondition(String metric, GroupSelector labels, Comparison c
         return family.name().equals(family.type().isPlain() ? metric : distribution());
     }
 
-    /** Returns the work to match the labels of a family, which belongs to the format of the log. */
+    /** Returns the work units needed to match a family's labels. The formula is part of the log format. */
     public long stepsToMatch(MetricFamily family) {
         return labels.matchers().isEmpty() ? 0 : family.byteCount() * (1 + labels.programSize() / 8) / 8;
     }
 
-    /** Returns the value of the current series; empty if its labels do not match. */
+    /** Returns the value of the cursor's current series, or empty if its labels do not match. */
     public OptionalDouble valueAt(MetricCursor series) {
         List<Label> own = labels.matchers().isEmpty() ? List.of() : series.labels();
         for (LabelMatcher matcher : labels.cheapestFirst()) {
@@ -88,7 +91,10 @@ public record FailureCondition(String metric, GroupSelector labels, Comparison c
         return OptionalDouble.of(valueOf(series));
     }
 
-    /** Returns whether a value that meets the condition can outgrow it. */
+    /**
+     * Returns whether a value that meets the condition may stop meeting it by increasing, as a counter does for
+     * {@code rows_total < 10}.
+     */
     public boolean mayEndAbove(double value) {
         return value <= number && comparison != Comparison.AT_LEAST;
     }

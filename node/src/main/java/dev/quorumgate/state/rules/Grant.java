@@ -3,9 +3,9 @@ package dev.quorumgate.state.rules;
 import dev.quorumgate.state.select.GroupSelector;
 import java.util.List;
 
-/** The rights of a user for the groups that a selector matches. */
+/** The permissions of a user for the groups that a selector matches. */
 public record Grant(String user, GroupSelector selector, List<Permission> permissions) {
-    /** Stands for all clients, including anonymous ones. */
+    /** The user name that matches all clients, including anonymous clients. */
     public static final String EVERYONE = "*";
 
     public Grant {

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a check says about itself in a ping. The settings mean the same as in a {@link Rule}, which wins. Zero withdraws a duration or a number.
+ * The monitoring settings that a check sends with a ping. They mean the same as in a {@link Rule}, and rules take
+ * precedence. A zero duration or count clears that setting.
  *
- * @param withdraws whether all earlier settings end, except the run labels, which say what the check is
+ * @param withdraws true to clear all earlier settings except the run labels, which identify the check
  */
 public record JobSettings(
         boolean withdraws,
@@ -20,13 +21,19 @@ public record JobSettings(
     public static final JobSettings NONE = new JobSettings(
             false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** The run label that stands for the host of an OTLP process. */
+    /** The run label that represents the host of an OTLP process. */
     public static final String HOST = "host_name";
 
-    /** Withdraws the run labels. An empty list does not: it says that no label changes. */
+    /**
+     * The marker that resets the run labels to the default. An empty list instead declares that no label changes
+     * between runs.
+     */
     public static final List<String> DEFAULT_RUN_LABELS = List.of("");
 
-    /** Returns what one ping would have to state for the effect of both. */
+    /**
+     * Combines these settings and later settings into one equivalent update, preserving any requests to clear a
+     * setting.
+     */
     public JobSettings followedBy(JobSettings later) {
         JobSettings kept = later.withdraws ? NONE : this;
         return new JobSettings(
@@ -38,7 +45,7 @@ public record JobSettings(
                 later.runLabels.or(this::runLabels));
     }
 
-    /** Returns the settings that are in force after another ping. Those that it does not name stay. */
+    /** Returns the effective settings after a later ping. Settings that the ping omits are unchanged. */
     public JobSettings with(JobSettings later) {
         JobSettings both = followedBy(later);
         return new JobSettings(
@@ -65,7 +72,7 @@ public record JobSettings(
         hash = Hash64.mix(
                 Hash64.mix(hash, grace.orElse(Duration.ZERO).toNanos()),
                 maxDuration.orElse(Duration.ZERO).toNanos());
-        // Format 8 has neither of these in its state.
+        // Log format 8 stores neither field, so their defaults must not change the hash.
         hash = withdraws ? Hash64.mix(hash, 1) : hash;
         return runLabels.isEmpty()
                 ? hash

@@ -4,13 +4,17 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import java.util.List;
 
 /**
- * The metrics of OTLP exports that keep their last value instead of being added up.
+ * Selects the OTLP metrics that keep their last value instead of being aggregated, as configured by the {@code levels}
+ * rule key.
  *
- * @param patterns names, in which {@code *} stands for any text
- * @param isDefault whether no rule names them
+ * @param patterns metric names, in which {@code *} matches any characters
+ * @param isDefault true if the patterns are the built-in default, because no rule sets them
  */
 public record LastValueMetrics(List<String> patterns, boolean isDefault) {
-    /** What OpenTelemetry's conventions and instrumentations have below {@code system}. This belongs to the format of the log. */
+    /**
+     * The name prefixes of the {@code system} metrics in OpenTelemetry's conventions and instrumentations. Part of the
+     * log format.
+     */
     private static final List<String> OF_HOSTS = List.of(
             "system_cpu_",
             "system_disk_",
@@ -28,7 +32,11 @@ public record LastValueMetrics(List<String> patterns, boolean isDefault) {
                 .anyMatch(pattern -> pattern.contains("*") ? Aggregation.matches(pattern, name) : pattern.equals(name));
     }
 
-    /** Returns whether a level is probably a program's own metric, which only the default has caught. */
+    /**
+     * Returns whether a matched metric is probably an application metric that the default pattern matched by accident.
+     *
+     * @param byWord true if a host metric prefix must end at a word boundary
+     */
     public boolean isUnintended(String name, boolean byWord) {
         return isDefault
                 && OF_HOSTS.stream().noneMatch(start -> name.startsWith(start) && (!byWord || endsAWord(start, name)));

@@ -2,14 +2,17 @@ package dev.quorumgate.state.rules;
 
 import java.util.Locale;
 
-/** An action that a {@link Grant} allows. The log stores these names. */
+/** An action that a {@link Grant} allows. The constant names are stored in the Raft log. */
 public enum Permission {
     PUSH,
-    /** Includes restoring deleted groups. */
+    /** Allows deleting groups and restoring deleted groups. */
     DELETE,
-    /** Includes the web pages and the query APIs. */
+    /** Allows scraping, and using the web UI and the query APIs. */
     SCRAPE,
-    /** Includes the other rights. For all groups, it also allows wiping, stopping a node, and seeing its status. */
+    /**
+     * Implies all other permissions. If granted for all groups, also allows wiping the data, stopping a node, and
+     * reading its status.
+     */
     ADMIN;
 
     public String word() {

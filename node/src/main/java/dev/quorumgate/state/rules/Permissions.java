@@ -7,9 +7,9 @@ import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.List;
 import java.util.Optional;
 
-/** The rights of one client under the rules. Immutable. */
+/** The permissions that the rules grant to one client. Immutable. */
 public final class Permissions {
-    /** The rights of all clients without an access section, and always those of the admin port. */
+    /** Unrestricted access, which applies to the admin port, and to all clients if the rules have no access section. */
     public static final Permissions ALL = new Permissions(
             Rules.NONE,
             List.of(),
@@ -30,7 +30,7 @@ public final class Permissions {
         this.matching = matching;
     }
 
-    /** Returns the rights of the client with these names. An anonymous client has no name. */
+    /** Returns the permissions of the client with the given user names. The list is empty for an anonymous client. */
     public static Permissions of(Rules rules, List<String> userNames) {
         return rules.access().isEmpty()
                 ? ALL
@@ -44,7 +44,7 @@ public final class Permissions {
                         SelectorMatcher.DIRECT);
     }
 
-    /** Returns one right for the groups that {@link #selectors} has described, whatever the rules are now. */
+    /** Recreates a single permission from an earlier result of {@link #selectors}, regardless of the current rules. */
     public static Permissions of(Permission permission, List<GroupSelector> selectors) {
         List<Grant> grants = selectors.stream()
                 .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(permission)))
@@ -52,12 +52,12 @@ public final class Permissions {
         return new Permissions(new Rules("", List.of(), grants), List.of(), grants, SelectorMatcher.DIRECT);
     }
 
-    /** Returns the same rights, found in another way. */
+    /** Returns a copy that evaluates selectors with the given matcher. */
     public Permissions with(SelectorMatcher other) {
         return new Permissions(rules, userNames, grants, other);
     }
 
-    /** Returns the selectors of the groups for which the client has a right. */
+    /** Returns the selectors of the groups for which the client has the permission. */
     public List<GroupSelector> selectors(Permission permission) {
         return grants.stream()
                 .filter(grant -> grant.gives(permission))
@@ -77,14 +77,14 @@ public final class Permissions {
         return false;
     }
 
-    /** Returns whether the client has a right without any matcher. */
+    /** Returns whether the client has the permission for all groups, through a grant without label matchers. */
     public boolean mayAll(Permission permission) {
         return grants.stream()
                 .anyMatch(grant ->
                         grant.gives(permission) && grant.selector().matchers().isEmpty());
     }
 
-    /** Returns the text of the refusal; empty if the client has the right for this group. */
+    /** Returns an error message if the client lacks the permission for the group. */
     public Optional<String> denial(Permission permission, GroupingKey key) {
         return may(permission, key)
                 ? Optional.empty()
@@ -96,12 +96,18 @@ public final class Permissions {
                                         .orElse(""));
     }
 
-    /** Like {@link #denial}, for a request that concerns all groups or the node. */
+    /**
+     * Returns an error message unless the client has the permission for all groups, as requests that affect all groups
+     * or the node require.
+     */
     public Optional<String> denialForAll(Permission permission) {
         return mayAll(permission) ? Optional.empty() : lacks(permission, " for all groups");
     }
 
-    /** Like {@link #denial}, for a request that is narrowed to the permitted groups. */
+    /**
+     * Returns an error message if no grant gives the client the permission. Used for requests that are filtered to the
+     * permitted groups.
+     */
     public Optional<String> denialForAny(Permission permission) {
         return grants.stream().anyMatch(grant -> grant.gives(permission)) ? Optional.empty() : lacks(permission, "");
     }

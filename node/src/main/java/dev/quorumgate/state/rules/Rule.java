@@ -8,18 +8,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings for the groups that a selector matches. An empty setting is left to later rules.
+ * Settings for the groups that a selector matches. An empty setting falls through to later rules.
  *
- * @param seriesExpiry time without a push until a single series is removed; zero for never
- * @param timing replaces the learned interval of their jobs
- * @param grace by how much a run may be late, and how long it may take without {@code maxDuration}
- * @param eachGroup whether each group must run, instead of any group of its job
- * @param limits for all matching groups together; expired groups and the two times of a group do not count
- * @param resourceLabels the sorted names of the grouping labels that OTLP exports get from their resource
- * @param levels names and patterns of the cumulative OTLP counters that are not added up
- * @param failAfter the number of failures in a row from which a group is failing
- * @param lastSuccess the name of a gauge with the time of the last success
- * @param labels for the alerts about the groups
+ * @param seriesExpiry the time without a push after which an individual series is removed, or zero for never
+ * @param timing the schedule, which overrides the job's learned interval
+ * @param grace how late a run may be, and how long it may take if {@code maxDuration} is not set
+ * @param eachGroup true if every group must run, false if any group of the job is enough
+ * @param limits the combined limits for all matching groups, excluding expired groups and each group's two timestamp
+ *     series
+ * @param resourceLabels the sorted names of the grouping labels that OTLP exports take from their resource
+ * @param levels the names and patterns of the cumulative OTLP counters that are not aggregated
+ * @param failAfter the number of consecutive failures after which a group is failing
+ * @param lastSuccess the name of a gauge that holds the time of the last success
+ * @param labels the labels to add to alerts about the groups
  * @param runLabels the sorted names of the grouping labels that change from run to run
  */
 public record Rule(
@@ -40,19 +41,21 @@ public record Rule(
         Optional<List<Label>> labels,
         Optional<List<String>> runLabels) {
     /**
-     * When a group expires.
+     * The expiry settings of a group.
      *
-     * @param after time without a push until the metrics are removed; zero for never
-     * @param keepPushTime further time until {@code push_time_seconds} is removed
+     * @param after the time without a push after which the metrics are removed, or zero for never
+     * @param keepPushTime how much longer {@code push_time_seconds} is kept
      */
     public record Expiry(Duration after, Duration keepPushTime) {}
 
-    /** Returns the job that has to run even if it has no group. */
+    /**
+     * Returns the job that this rule names exactly and schedules. The job is expected to run even if it has no groups.
+     */
     public Optional<String> expectedJob() {
         return timing.filter(known -> !known.isNever()).flatMap(any -> selector.onlyJob());
     }
 
-    /** The same in format 7, which needs a cron expression for that. */
+    /** Returns the {@link #expectedJob} as log format 7 defines it, which requires a cron schedule. */
     public Optional<String> scheduledJob() {
         return timing.filter(ScheduleSpec::hasCron).flatMap(any -> selector.onlyJob());
     }

@@ -17,17 +17,24 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The rules document. The log has its parsed form, so that replicas do not depend on a YAML parser. Immutable.
+ * The parsed rules document. The Raft log stores the parsed form, so that replicas do not depend on a YAML parser.
+ * Immutable.
  *
- * <p>Each setting of a group comes from the first matching rule that has it. The limits of all matching rules apply.
+ * <p>Each setting of a group comes from the first matching rule that sets it. The limits of all matching rules apply.
  */
 public final class Rules {
     public static final Rules NONE = new Rules("rules: []\n", List.of(), List.of());
 
-    /** A match takes time in proportion to the value, and each push is matched. This belongs to the format of the log. */
+    /**
+     * The maximum grouping key size if the rules contain patterns, because every push is matched in time proportional
+     * to its label values. Part of the log format.
+     */
     private static final int MATCHED_KEY_BYTES_MAX = 4096;
 
-    /** The counters of a host, which began long before the process that reports them. This belongs to the format of the log. */
+    /**
+     * The default last-value metrics: host counters, which started long before the process that reports them. Part of
+     * the log format.
+     */
     private static final List<String> DEFAULT_LEVELS = List.of("system_*");
 
     private final String text;
@@ -44,8 +51,10 @@ public final class Rules {
     private final Set<String> expectedJobs;
 
     /**
-     * @param text as the operator wrote it
-     * @param access empty if every client may do everything
+     * Creates a rules document.
+     *
+     * @param text the source text as the operator wrote it
+     * @param access the grants, or an empty list if access is unrestricted
      */
     public Rules(String text, List<Rule> rules, List<Grant> access) {
         this.text = text;
@@ -88,22 +97,22 @@ public final class Rules {
         return Stream.concat(rules.stream().map(Rule::selector), access.stream().map(Grant::selector));
     }
 
-    /** Returns the size of all patterns, in compiled instructions. */
+    /** Returns the total number of compiled instructions in all regular expressions. */
     public int programSize() {
         return programSize;
     }
 
-    /** Returns the shortest time after which a group or a series expires; empty if none does. */
+    /** Returns the shortest TTL of any group or series, or empty if nothing expires. */
     public Optional<Duration> shortestExpiry() {
         return shortestExpiry;
     }
 
-    /** Returns whether any rule removes single series. */
+    /** Returns whether any rule expires individual series. */
     public boolean expiresSeries() {
         return expiresSeries;
     }
 
-    /** Returns whether any rule adds pushes up. */
+    /** Returns whether any rule aggregates pushes. */
     public boolean aggregates() {
         return aggregates;
     }
@@ -112,17 +121,17 @@ public final class Rules {
         return hasLimits;
     }
 
-    /** Returns whether any rule has conditions for a failure, or judges each group. */
+    /** Returns whether any rule sets {@code failed_when} or {@code each_group}, which require runs to be recorded. */
     public boolean recordsRuns() {
         return recordsRuns;
     }
 
-    /** See {@link Rule#expectedJob}. */
+    /** Returns the jobs that must run even if they have no groups. See {@link Rule#expectedJob}. */
     public Set<String> expectedJobs() {
         return expectedJobs;
     }
 
-    /** See {@link Rule#scheduledJob}. */
+    /** Returns the jobs that a rule with a cron schedule names exactly. See {@link Rule#scheduledJob}. */
     public Set<String> scheduledJobs() {
         return scheduledJobs;
     }
@@ -158,7 +167,10 @@ public final class Rules {
         return aggregates ? first(key, Rule::aggregation, matching).filter(Aggregation::isOn) : Optional.empty();
     }
 
-    /** Returns the grouping labels that the exports of a job get. A rule for them sees only the job, because the others follow from it. */
+    /**
+     * Returns the names of the grouping labels for a job's OTLP exports. Rules are matched against the job label only,
+     * because the other labels depend on the result.
+     */
     public List<String> resourceLabelsOf(String job, SelectorMatcher matching) {
         return first(GroupingKey.ofJob(job), Rule::resourceLabels, matching).orElse(List.of());
     }
@@ -169,12 +181,12 @@ public final class Rules {
                 .orElse(new LastValueMetrics(DEFAULT_LEVELS, true));
     }
 
-    /** Returns whether a rule adds up any gauge. */
+    /** Returns whether any rule sums gauges. */
     public boolean sumsGauges() {
         return rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::sumsGauges);
     }
 
-    /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */
+    /** Returns the index of the rule that determines a setting for a group, or -1 if no matching rule sets it. */
     public int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
         return positionOf(key, setting, SelectorMatcher.DIRECT);
     }
@@ -189,7 +201,7 @@ public final class Rules {
         return -1;
     }
 
-    /** Returns a setting from the first matching rule that has it. */
+    /** Returns a group's setting from the first matching rule that sets it. */
     public <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, SelectorMatcher matching) {
         int position = positionOf(key, setting, matching);
         return position < 0 ? Optional.empty() : setting.apply(rules.get(position));
@@ -199,7 +211,7 @@ public final class Rules {
         return rules.stream().anyMatch(rule -> rule.hasLimits() && matching.matches(rule.selector(), key));
     }
 
-    /** Returns why a grouping key is too long for the patterns; empty if it is not. */
+    /** Returns an error message if the grouping key is too long to match against the rules' regular expressions. */
     public Optional<String> tooLong(GroupingKey key) {
         return programSize > 0 && key.encoded().length > MATCHED_KEY_BYTES_MAX
                 ? Optional.of("the grouping key has " + key.encoded().length + " bytes; the limit is "
@@ -229,7 +241,10 @@ public final class Rules {
         return rules + " " + access;
     }
 
-    /** Returns the positions of the rules that expect this job by its name, without those that an earlier one overrides. */
+    /**
+     * Returns the indexes of the rules that schedule the job by its exact name, excluding rules that an earlier rule
+     * overrides.
+     */
     public List<Integer> positionsExpecting(String job) {
         return IntStream.range(0, rules.size())
                 .filter(i -> rules.get(i).expectedJob().equals(Optional.of(job)))

@@ -3,15 +3,15 @@ package dev.quorumgate.state.rules;
 import java.time.Duration;
 
 /**
- * When a rule expects its groups to run: after an interval, by a cron expression, or never. The state machine does not read the expression,
- * because nodes can have different data on time zones.
+ * A configured schedule: a fixed interval, a cron expression, or never. The state machine does not evaluate the cron
+ * expression, because nodes can have different time zone data.
  *
- * @param interval zero if there is none
- * @param cron empty if there is none
- * @param zone the name of the time zone of {@code cron}
+ * @param interval the expected time between runs, or zero if not set
+ * @param cron the cron expression, or an empty string if not set
+ * @param zone the time zone name for {@code cron}
  */
 public record ScheduleSpec(Duration interval, String cron, String zone) {
-    /** Returns the timing for an interval, in which zero means never. */
+    /** Returns a fixed-interval schedule. A zero interval means that no runs are expected. */
     public static ScheduleSpec every(Duration interval) {
         return new ScheduleSpec(interval, "", "");
     }

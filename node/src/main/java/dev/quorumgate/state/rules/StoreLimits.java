@@ -1,11 +1,11 @@
 package dev.quorumgate.state.rules;
 
 /**
- * Limits for all stored data. Each command that adds data contains them, because all nodes must decide alike, whatever their
- * flags are.
+ * Cardinality limits for the stored data. Every command that adds data carries them, so that all nodes reach the same
+ * decision regardless of their flags.
  *
- * @param groups {@link #NONE} for no limit
- * @param series in all groups together, as {@code StateView.seriesCount} counts them, including the two times of each group;
+ * @param groups the maximum number of groups, or {@link #NONE} for no limit
+ * @param series the maximum {@code StateView.seriesCount}, which includes each group's two timestamp series, or
  *     {@link #NONE} for no limit
  */
 public record StoreLimits(long groups, long series) {

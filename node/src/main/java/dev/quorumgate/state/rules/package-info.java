@@ -1,6 +1,6 @@
 /**
- * The rules as values: limits, expiry, sums and rights. A new rule key begins as a component of
- * {@link dev.quorumgate.state.rules.Rule}, and {@code gateway.rules} reads it from the document.
+ * Value types for the rules: limits, expiry, aggregation and permissions. To add a rule key, add a component to
+ * {@link dev.quorumgate.state.rules.Rule}, and parse it in {@code gateway.rules}.
  */
 @NullMarked
 package dev.quorumgate.state.rules;

@@ -5,15 +5,19 @@ import dev.quorumgate.common.tree.SortedTree;
 import java.util.Objects;
 
 /**
- * The ledgers by job. A job that only pushes has none, unless a rule has conditions for it. Immutable.
+ * The run counters of each job. A job that only pushes has no entry, unless a rule sets failure conditions for it.
+ * Immutable.
  *
- * @param describedBytes the estimated size of all descriptions
+ * @param describedBytes the estimated size of all job-wide settings
  */
 public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long describedBytes, long hash) {
     public static final JobRunCounterTable EMPTY =
             new JobRunCounterTable(SortedTree.empty(CodePointOrder.INSTANCE), 0, 0);
 
-    /** A description outlasts the groups of its job, so their limits do not bound it. This belongs to the format of the log. */
+    /**
+     * The size limit for all job-wide settings, which outlive their job's groups and so are not bounded by the group
+     * limits. Part of the log format.
+     */
     private static final long DESCRIBED_BYTES_MAX = 8 << 20;
 
     private static final long DESCRIPTION_BYTES_MAX = 3000;

@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is known about a job as a whole: the counts of its runs. The constants belong to the format of the log.
+ * Counts a job's runs by result, across all its groups. The constants are part of the log format.
  *
- * @param counts for each {@link Result}
- * @param open runs whose result counts once its time has come, unless they report again. So a counter grows without a log entry, and never falls
- * @param longestSeconds about the longest recent duration, plus one; 0 if none is known
- * @param failedAtNanos the latest time at which a run has counted as other than ok
- * @param hasPinged whether only its pings count
- * @param description the settings that format 8 has stored for the whole job
+ * @param counts the number of runs for each {@link Result}
+ * @param open the pending runs, which are counted at their deadline unless they report again. A counter can therefore
+ *     increase without a log entry, and need not decrease later
+ * @param longestSeconds the approximate longest recent run duration plus one, or 0 if unknown
+ * @param failedAtNanos the last time a run was counted as failed or unfinished
+ * @param hasPinged true if the job has sent a ping, after which only pings are counted
+ * @param description the job-wide settings stored by log format 8
  */
 public record JobRunCounters(
         List<Long> counts,
@@ -38,7 +39,7 @@ public record JobRunCounters(
     private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
     private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
 
-    /** What became of a run. */
+    /** The outcome under which a run is counted. */
     public enum Result {
         OK(0),
         FAILED(1),
@@ -55,10 +56,10 @@ public record JobRunCounters(
         }
     }
 
-    /** A run that counts at this time, in Unix nanoseconds. */
+    /** A pending run, which is counted with {@code result} once {@code dueNanos} (Unix nanoseconds) has passed. */
     public record Open(long id, long dueNanos, Result result) {}
 
-    /** The settings, with the group, the client and the time of the ping that has changed them. */
+    /** Job-wide settings, with the grouping key, client and time of the ping that last changed them. */
     public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {
         private static final int OWN_BYTES = 400;
 
@@ -77,7 +78,7 @@ public record JobRunCounters(
         return description.map(Description::settings).orElse(JobSettings.NONE);
     }
 
-    /** Returns a count at a time, with the open runs whose time has come. */
+    /** Returns the number of runs with the given result, including pending runs whose deadline has passed. */
     public long count(Result result, long nowNanos) {
         return counts.get(result.position)
                 + open.stream()
@@ -85,7 +86,7 @@ public record JobRunCounters(
                         .count();
     }
 
-    /** Returns the ledger in which the open runs count whose time has come. */
+    /** Returns a copy in which all pending runs past their deadline have been counted. */
     public JobRunCounters at(long nowNanos) {
         JobRunCounters next = this;
         boolean hasDue = false;
@@ -117,7 +118,10 @@ public record JobRunCounters(
         return open.stream().anyMatch(run -> run.id == id);
     }
 
-    /** Without room, a start is not watched, and another result counts at once. */
+    /**
+     * Returns a copy with a pending run added. If too many runs are pending, an unfinished run is not tracked, and any
+     * other result is counted immediately.
+     */
     public JobRunCounters opening(Open run) {
         JobRunCounters rest = closing(run.id);
         if (rest.open.size() >= OPEN_MAX) {
@@ -134,7 +138,10 @@ public record JobRunCounters(
         return new JobRunCounters(counts, next, longestSeconds, failedAtNanos, hasPinged, description);
     }
 
-    /** Each run makes an earlier long one count a little less. */
+    /**
+     * Returns a copy that includes a run's duration in the longest recent duration. The previous maximum decays by 2%
+     * per run.
+     */
     public JobRunCounters took(Duration duration) {
         return new JobRunCounters(
                 counts,
@@ -153,7 +160,10 @@ public record JobRunCounters(
         return new JobRunCounters(counts, open, longestSeconds, failedAtNanos, true, description);
     }
 
-    /** Returns the time that a run of a group may take. A new container has no durations of its own, so those of its job count. */
+    /**
+     * Returns how long a run of the group may take. Without a configured limit, uses the group's past durations, or the
+     * job's if the group has none, as for a new container.
+     */
     public Duration runLimit(
             GroupingKey key, PingHistory pings, JobSettings stated, Rules rules, SelectorMatcher matching) {
         return rules.first(key, Rule::maxDuration, matching)

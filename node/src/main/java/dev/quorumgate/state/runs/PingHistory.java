@@ -11,32 +11,35 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What the pings of one group have reported. Runs can overlap. The limits here belong to the format of the log.
+ * The runs that one group has reported with pings. Runs can overlap. The limits are part of the log format.
  *
- * @param ended the latest runs, the oldest one first
- * @param open starts without an end, the oldest one first
- * @param log the end of the text that was logged since the last start or end
- * @param output the end of the output of the last failed run
+ * @param ended the most recent finished runs, oldest first
+ * @param open the start pings that have no matching end ping yet, oldest first
+ * @param log the tail of the output logged since the last start or end ping
+ * @param output the tail of the last failed run's output
  */
 public record PingHistory(List<Run> ended, List<Start> open, String log, String output) {
     public static final PingHistory NONE = new PingHistory(List.of(), List.of(), "", "");
 
-    /** The number of characters of output that are kept. */
+    /** The maximum number of characters kept of a run's output. */
     public static final int OUTPUT_LENGTH_MAX = 2048;
 
-    /** Without an id, a start within this time is taken for a retry. */
+    /** The window in which a second start ping without a run ID is treated as a retry. */
     private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final long END_RETRY_NANOS = Duration.ofMinutes(10).toNanos();
 
-    /** A shell has the same process id in each container, so these ids come back with the next run. */
+    /**
+     * The run IDs derived from low process IDs. Later runs reuse them, because a shell has the same process ID in every
+     * container.
+     */
     private static final Set<Long> SMALL_IDS = IntStream.range(0, 100)
             .mapToObj(pid -> Run.idOfRun(Integer.toString(pid)))
             .collect(Collectors.toUnmodifiableSet());
 
     private static final long SMALL_ID_RETRY_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** A start, with the hash of its id; 0 for none. */
+    /** A start ping. {@code id} is the hash of its run ID, or 0 if it has none. */
     public record Start(long timeNanos, long id, String host) {}
 
     public PingHistory {
@@ -48,7 +51,10 @@ public record PingHistory(List<Run> ended, List<Start> open, String log, String 
         return ended.isEmpty() ? Optional.empty() : Optional.of(ended.get(ended.size() - 1));
     }
 
-    /** Returns the oldest start that still counts. Once a run that began later has ended, that one speaks for the group. */
+    /**
+     * Returns the oldest start ping whose run is still in progress. A start is ignored once a run that started later
+     * has finished.
+     */
     public Optional<Start> running() {
         return open.stream().filter(start -> runsAfter(start) == 0).findFirst();
     }
@@ -57,7 +63,10 @@ public record PingHistory(List<Run> ended, List<Start> open, String log, String 
         return ended.stream().filter(run -> run.beginNanos() > start.timeNanos).count();
     }
 
-    /** Returns whether an end repeats a recent one. Ids come back in later runs, for example if they are process ids. */
+    /**
+     * Returns whether an end ping duplicates a recent end ping. Older pings are ignored, because later runs can reuse
+     * an ID such as a process ID.
+     */
     public boolean repeats(Run end) {
         return end.id() != 0
                 && open.stream().noneMatch(start -> start.id == end.id())
@@ -67,14 +76,14 @@ public record PingHistory(List<Run> ended, List<Start> open, String log, String 
                                 && end.timeNanos() - run.timeNanos() < END_RETRY_NANOS);
     }
 
-    /** Returns whether a start repeats one that is open. */
+    /** Returns whether a start ping duplicates the start of an unfinished run. */
     public boolean repeats(Start start) {
         return open.stream()
                 .anyMatch(known ->
                         known.id == start.id && (start.id != 0 || start.timeNanos - known.timeNanos < RETRY_NANOS));
     }
 
-    /** Returns whether a ping that repeats an earlier one belongs to a new run with the same id nevertheless. */
+    /** Returns whether a ping that looks like a duplicate actually belongs to a new run that reuses the run ID. */
     public boolean reusesId(Run ping, boolean isEnd) {
         long since = ping.timeNanos() - (SMALL_IDS.contains(ping.id()) ? SMALL_ID_RETRY_NANOS : END_RETRY_NANOS);
         return isEnd
@@ -86,7 +95,10 @@ public record PingHistory(List<Run> ended, List<Start> open, String log, String 
                 : open.stream().noneMatch(start -> start.id == ping.id() && start.timeNanos > since);
     }
 
-    /** Takes the id from the open starts that have it, so that no later end belongs to them. */
+    /**
+     * Returns a copy in which no unfinished run has the given ID, so that later end pings cannot match an earlier
+     * start.
+     */
     public PingHistory releasing(long id) {
         return new PingHistory(
                 ended,
@@ -101,7 +113,7 @@ public record PingHistory(List<Run> ended, List<Start> open, String log, String 
     public PingHistory started(Start start) {
         List<Start> next = new ArrayList<>(open);
         if (next.size() == RunHistory.KEPT) {
-            // A job that crashes again and again is noticed by its oldest start.
+            // Keep the oldest start, which reveals a job that crashes repeatedly.
             next.remove(runsAfter(next.get(0)) == 0 ? 1 : 0);
         }
         next.add(start);
@@ -112,14 +124,17 @@ public record PingHistory(List<Run> ended, List<Start> open, String log, String 
         return new PingHistory(ended, open, Utf16.tail(joined(log, text), OUTPUT_LENGTH_MAX), output);
     }
 
-    /** Ends the latest open run with this id. {@code end} has no start yet. */
+    /**
+     * Returns a copy with an end ping recorded, and paired with the latest open start that has the same run ID.
+     * {@code end} has no start time yet.
+     */
     public PingHistory ended(Run end, String text) {
         List<Start> stillOpen = new ArrayList<>(open);
         long runId = Run.isIdOfRun(end.id()) ? end.id() : 0;
         long startNanos = 0;
         String host = end.host();
         for (int i = open.size() - 1; i >= 0 && startNanos == 0; i--) {
-            // Without ids, a start that several runs have overtaken belongs to a run that has crashed.
+            // Without IDs, assume that a run has crashed once several later runs have finished.
             if (open.get(i).id == runId && (runId != 0 || runsAfter(open.get(i)) <= 1)) {
                 startNanos = stillOpen.remove(i).timeNanos;
                 host = host.isEmpty() ? open.get(i).host : host;

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the pings of one group have stated. It includes withdrawals, because other groups of the same check may have stated more.
+ * The settings that one group's pings have sent. Requests to clear a setting are kept too, because other groups of the
+ * same check may have set it.
  *
- * @param source the client that has last changed the settings
- * @param sinceNanos the time of that change
- * @param latestNanos when a ping has last stated any
+ * @param source the client that last changed the settings
+ * @param sinceNanos the time of the last change
+ * @param latestNanos the time of the last ping that carried settings
  */
 public record PingSettings(JobSettings settings, String source, long sinceNanos, long latestNanos) {
     private static final int OWN_BYTES = 200;
@@ -23,7 +24,7 @@ public record PingSettings(JobSettings settings, String source, long sinceNanos,
                 .orElseGet(() -> new PingSettings(next, source, timeNanos, timeNanos));
     }
 
-    /** Returns what both have stated. The later one wins where they differ. */
+    /** Merges two sets of ping settings. The more recently sent value wins a conflict. */
     PingSettings merged(PingSettings other) {
         return other.latestNanos > latestNanos
                 ? other.merged(this)

@@ -6,38 +6,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The latest processes that have exported to one group. Each is one run, which has ended when the process is silent.
+ * The most recent processes that sent OTLP exports to one group. Each process is one run, which ends when the process
+ * stops exporting.
  *
- * @param runs the last one speaks for the group
+ * @param runs one run per process; the last run determines the group's state
  */
 public record ProcessHistory(List<Run> runs) {
     public static final ProcessHistory NONE = new ProcessHistory(List.of());
 
-    /** SDKs export each minute, and one export may get lost. */
+    /** The minimum inactivity timeout. SDKs export once a minute, and one export may be lost. */
     private static final long SILENCE_NANOS_MIN = Duration.ofSeconds(150).toNanos();
 
     private static final long SILENCE_NANOS_MAX = Duration.ofMinutes(11).toNanos();
 
-    /** A weekly job has run again by then. */
+    /** How long a failed run is protected from eviction: long enough for a weekly job to run again. */
     private static final long FAILURE_KEPT_NANOS = Duration.ofDays(8).toNanos();
 
     public ProcessHistory {
         runs = List.copyOf(runs);
     }
 
-    /** Returns when a process counts as ended, in Unix nanoseconds. Its interval is unknown, but not longer than its life so far. */
+    /**
+     * Returns when a process is considered finished unless it exports again, in Unix nanoseconds. Its export interval
+     * is unknown, but cannot exceed its lifetime so far.
+     */
     public static long silentAt(Run run) {
         return run.timeNanos()
                 + Math.max(
                         SILENCE_NANOS_MIN, Math.min(SILENCE_NANOS_MAX, (run.timeNanos() - run.beginNanos()) / 4 * 5));
     }
 
-    /** Returns whether the result of a run is still open. */
+    /** Returns whether a run's result is undecided, because a counter is too low but the process may still export. */
     public static boolean isOpen(Run run, long nowNanos) {
         return run.kind() == Run.Kind.EXPORTED_TOO_LITTLE && nowNanos < silentAt(run);
     }
 
-    /** Returns the latest run that has a result at this time. */
+    /** Returns the latest run whose result is decided at the given time. */
     public Optional<Run> last(long nowNanos) {
         for (int i = runs.size() - 1; i >= 0; i--) {
             if (!isOpen(runs.get(i), nowNanos)) {
@@ -51,18 +55,18 @@ public record ProcessHistory(List<Run> runs) {
         return runs.stream().filter(run -> run.id() == id).findAny();
     }
 
-    /** Adds a run, in place of its earlier state. */
+    /** Returns a copy with the run added, replacing any run with the same ID. */
     public ProcessHistory with(Run run, boolean keepsFailures) {
         List<Run> next = new ArrayList<>(runs);
         boolean isKnown = next.removeIf(other -> other.id() == run.id());
-        // A process that was running beside a failed one does not make up for it.
+        // A success does not resolve the failure of a concurrent process.
         Run last = next.isEmpty() ? run : next.get(next.size() - 1);
         boolean isBesideFailure = !run.isFailure()
                 && last.kind() == Run.Kind.EXPORTED_FAILURE
                 && (run.id() < last.id() || (isKnown && run.beginNanos() < last.timeNanos()));
         next.add(next.size() - (isBesideFailure ? 1 : 0), run);
         if (next.size() > RunHistory.KEPT) {
-            // If each run has too little, one must stay until it is silent.
+            // If every run's counter is too low, keep one run until it times out and becomes a failure.
             next.remove(
                     next.stream().allMatch(each -> each.kind() == Run.Kind.EXPORTED_TOO_LITTLE)
                                     && isOpen(next.get(1), run.timeNanos())
@@ -72,7 +76,10 @@ public record ProcessHistory(List<Run> runs) {
         return new ProcessHistory(next);
     }
 
-    /** The runs of other hosts and shards must not displace a failure. Such failures may fill half of the list. */
+    /**
+     * Returns the index of the oldest run that may be evicted. Runs of other hosts and shards must not evict a failure,
+     * but protected failures may fill only half the list.
+     */
     private static int oldestDispensable(List<Run> all, long nowNanos) {
         for (int i = 0; i <= RunHistory.KEPT / 2; i++) {
             Run run = all.get(i);

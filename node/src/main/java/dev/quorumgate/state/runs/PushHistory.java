@@ -5,21 +5,27 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * When a job has pushed, to any of its groups, or when one group was pushed. It keeps the latest pauses of each order of magnitude. So a thousand
- * pushes in one night do not displace the nights before, and the size is limited. These are only facts: conclusions can change without a new
- * format of the log. Times are Unix seconds. Immutable.
+ * The push times of a job or of one group, stored as the gaps between consecutive pushes. Times are Unix seconds.
+ * Immutable.
+ *
+ * <p>The most recent gaps of each order of magnitude are kept, so the size is bounded, and a thousand pushes in one
+ * night do not evict the earlier nights. Only observations are stored, so schedule learning can change without a new
+ * log format.
  */
 public final class PushHistory {
-    /** From 4,096 seconds on. */
+    /** The smallest magnitude of a long gap: 4,096 seconds or more. */
     private static final int LONG_MAGNITUDE = 13;
 
     private static final int LONGS_PER_PAUSE = 2;
 
-    /** The number of pauses of one magnitude that are kept. This belongs to the format of the log. */
+    /** How many gaps of each magnitude are retained. Part of the log format. */
     public enum Depth {
         OF_FORMAT_6(8, 32, 0),
 
-        /** Enough for twenty runs, for more than two weeks of a job that runs twice a day, and for three weeks of slower evenings. */
+        /**
+         * Retains enough gaps for twenty runs, for over two weeks of a twice-daily job, and for three weeks of evening
+         * slowdowns.
+         */
         FULL(20, 32, 21);
 
         private final int shortPauses;
@@ -32,23 +38,24 @@ public final class PushHistory {
             this.olderSlowdowns = olderSlowdowns;
         }
 
-        /** Returns how many of the latest pauses of a magnitude are kept without a gap. */
+        /** Returns how many of the most recent gaps of a magnitude are always retained. */
         public int latest(int magnitude) {
             return magnitude >= LONG_MAGNITUDE ? longPauses : shortPauses;
         }
     }
 
     /**
-     * The time between two consecutive pushes.
+     * The gap between two consecutive pushes.
      *
-     * @param isSlowdown whether it is much longer than the pause before it, and so begins a night or a slower part of the day
+     * @param isSlowdown true if the gap is much longer than the previous gap, as at the start of a night or a quieter
+     *     time of day
      */
     public record Pause(long start, long end, boolean isSlowdown) {
         public long seconds() {
             return end - start;
         }
 
-        /** Returns the number of binary digits of the length. */
+        /** Returns the number of binary digits in the gap's length in seconds. */
         public int magnitude() {
             return Long.SIZE - Long.numberOfLeadingZeros(seconds());
         }
@@ -58,7 +65,10 @@ public final class PushHistory {
     private final long last;
     private final boolean hasRepeated;
 
-    /** For each pause its start, and then its length, which is negative for a slowdown. Objects would take more than twice the memory. */
+    /**
+     * The start and length of each gap, with the length negated for a slowdown. Objects would take more than twice the
+     * memory.
+     */
     private final long[] pauses;
 
     private PushHistory(long first, long last, boolean hasRepeated, long[] pauses) {
@@ -73,7 +83,7 @@ public final class PushHistory {
         return new PushHistory(time, time, false, new long[0]);
     }
 
-    /** Returns a stored history. */
+    /** Recreates a history from its stored fields. */
     public static PushHistory of(long first, long last, boolean hasRepeated, List<Pause> pauses) {
         long[] packed = new long[LONGS_PER_PAUSE * pauses.size()];
         for (int i = 0; i < pauses.size(); i++) {
@@ -95,12 +105,12 @@ public final class PushHistory {
         return last;
     }
 
-    /** Returns whether any group was pushed twice. Otherwise all pushes may be one run on many hosts. */
+    /** Returns whether any group was pushed more than once. If not, all pushes may belong to one run on many hosts. */
     public boolean hasRepeated() {
         return hasRepeated;
     }
 
-    /** Returns the pauses, the oldest one first. */
+    /** Returns the gaps between pushes, oldest first. */
     public List<Pause> pauses() {
         Pause[] all = new Pause[size()];
         Arrays.setAll(all, this::pause);
@@ -117,7 +127,7 @@ public final class PushHistory {
         return new Pause(start, start + Math.abs(length), length < 0);
     }
 
-    /** Returns the history after another push; this instance if that is in the same second. */
+    /** Returns the history after another push, or this instance if {@code time} is not after the last push. */
     public PushHistory with(long time, boolean isRepeat, Depth depth) {
         if (time <= last) {
             return this;
@@ -136,7 +146,10 @@ public final class PushHistory {
         return new PushHistory(first, time, hasRepeated || isRepeat, next);
     }
 
-    /** Returns the position of the pause that makes room; -1 if there is room. A slowdown is kept for longer. */
+    /**
+     * Returns the index of the gap to evict for a new gap, or -1 if no eviction is needed. Slowdowns are retained
+     * longer.
+     */
     private int displacedBy(Pause latest, Depth depth) {
         int recent = depth.latest(latest.magnitude());
         int seen = 0;
@@ -151,7 +164,7 @@ public final class PushHistory {
         return -1;
     }
 
-    /** Returns the part of this history in the state hash. */
+    /** Returns this history's contribution to the state hash. */
     public long hash(long ofOwner) {
         long hash = Hash64.mix(Hash64.mix(Hash64.mix(ofOwner, first), last), hasRepeated ? 1 : 0);
         for (int i = 0; i < pauses.length; i += LONGS_PER_PAUSE) {

@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The last refused push to groups that did not exist. Any client that may push can invent such groups, so their number is limited, and a flood
- * displaces its own entries. The limits belong to the format of the log. Immutable.
+ * The last refused push for each group that did not exist. Any client with push permission can invent grouping keys, so
+ * the table is bounded, and a flooding client evicts its own entries. The limits are part of the log format. Immutable.
  */
 public final class RefusedGroups {
     public static final RefusedGroups EMPTY = new RefusedGroups(SortedTree.empty(Comparator.naturalOrder()), 0);
 
-    /** After this time an entry no longer counts, because its job may never try again. */
+    /** How long a refused push stays relevant. Entries must expire, because the job may never retry. */
     public static final Duration RETENTION = Duration.ofDays(1);
 
     public static final int ENTRIES_MAX = 500;
@@ -30,7 +30,7 @@ public final class RefusedGroups {
     private final SortedTree<GroupingKey, Entry> byKey;
     private final long hash;
 
-    /** A refusal, with the hash of the names of its user. */
+    /** A refused push. {@code user} is the hash of the client's user names. */
     public record Entry(GroupingKey key, Run refusal, long user) {
         public boolean isExpired(long nowNanos) {
             return nowNanos - refusal.timeNanos() > RETENTION.toNanos();
@@ -59,12 +59,12 @@ public final class RefusedGroups {
         return byKey.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job));
     }
 
-    /** Returns a part for readers. */
+    /** Returns a copy with only the matching keys, for reading only: the hash is not updated. */
     public RefusedGroups filter(Predicate<GroupingKey> isKept) {
         return new RefusedGroups(byKey.filter(isKept), hash);
     }
 
-    /** Adds a stored entry. */
+    /** Returns a copy with the entry added, without enforcing the limits. Used to load stored entries. */
     public RefusedGroups with(Entry entry) {
         RefusedGroups rest = without(entry.key);
         return new RefusedGroups(rest.byKey.with(entry.key, entry), rest.hash + entry.hash());
@@ -75,7 +75,7 @@ public final class RefusedGroups {
         return old == null ? this : new RefusedGroups(byKey.without(key), hash - old.hash());
     }
 
-    /** Adds a new entry, and drops another one if there are too many. */
+    /** Returns a copy with the entry added, evicting another entry if a limit is exceeded. */
     public RefusedGroups admitting(Entry entry) {
         RefusedGroups next = with(entry);
         List<Entry> own = next.ofJob(entry.key.job()).stream()
@@ -100,7 +100,10 @@ public final class RefusedGroups {
         return Collections.min(entries, Comparator.comparingLong(entry -> entry.refusal.timeNanos()));
     }
 
-    /** Returns the largest set of entries with the same owner; of several, the one with the oldest entry. */
+    /**
+     * Partitions the entries by owner, and returns the largest partition. A tie goes to the partition with the oldest
+     * entry.
+     */
     private static List<Entry> largest(List<Entry> entries, Function<Entry, Object> owner) {
         Collection<List<Entry>> sets = entries.stream()
                 .collect(Collectors.groupingBy(owner, LinkedHashMap::new, Collectors.toList()))

@@ -7,18 +7,19 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The result of one run of a group, from a ping, a push or the exports of a process. Times are Unix nanoseconds.
+ * The result of one run of a group, as reported by a ping, a push or a process's OTLP exports. Times are Unix
+ * nanoseconds.
  *
- * @param startNanos 0 if the start was not reported
- * @param id from {@link #idOfRun} or {@link #idOfRequest}; 0 for none
- * @param value the exit code, or the value that met the condition
- * @param detail the condition, or the reason for the refusal
- * @param source address of the client
- * @param host as the client has named it; it may be empty
+ * @param startNanos the start time, or 0 if the start was not reported
+ * @param id the result of {@link #idOfRun} or {@link #idOfRequest}, or 0 if the run has no ID
+ * @param value the exit code, or the value that met the failure condition
+ * @param detail the failure condition, or the reason for the refusal
+ * @param source the client's address
+ * @param host the host name that the client reported, possibly empty
  */
 public record Run(
         Kind kind, long timeNanos, long startNanos, long id, double value, String detail, String source, String host) {
-    /** The state hash and the store have the codes of these. */
+    /** How a run was reported, and its outcome. The codes are persisted, and are part of the state hash. */
     public enum Kind {
         /** A ping has reported an exit code, which is 0 for a success. */
         EXITED(0),
@@ -27,15 +28,18 @@ public record Run(
         /** A pushed value has met a condition of {@code failed_when}. */
         CONDITION_MET(2),
         REFUSED(3),
-        /** A push had neither of these two problems, unlike the one before it. */
+        /** A successful push followed a push that was rejected or met a failure condition. */
         RECOVERED(4),
         /** A ping could not create its group. */
         PING_REFUSED(5),
-        /** The exports of one process, which meet no condition. */
+        /** A process's exports meet no failure condition. */
         EXPORTED(6),
-        /** The same if they meet one. */
+        /** A process's exports meet a failure condition. */
         EXPORTED_FAILURE(7),
-        /** The same if a count is too low so far. That is a failure once the process is silent. */
+        /**
+         * A process's exports meet a failure condition because a counter is still too low. The run fails once the
+         * process stops exporting.
+         */
         EXPORTED_TOO_LITTLE(8);
 
         private final int code;
@@ -66,12 +70,15 @@ public record Run(
         return new Run(kind, timeNanos, 0, 0, value, detail, source);
     }
 
-    /** Returns the id for the text with which a client pairs a start and its end. It is odd. */
+    /** Hashes the run ID with which a client pairs its start and end pings. The result is always odd. */
     public static long idOfRun(String text) {
         return Hash64.of(text) | 1;
     }
 
-    /** Returns the id for an idempotency key. It is even: it marks the retries of an end, but no start has it. */
+    /**
+     * Derives an ID from an idempotency key. The ID is always even, so it identifies retries of an end ping but matches
+     * no start ping.
+     */
     public static long idOfRequest(UUID key) {
         return key.getMostSignificantBits() << 1;
     }
@@ -96,12 +103,12 @@ public record Run(
         return startNanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(timeNanos - startNanos));
     }
 
-    /** Returns the time of the start if that is known, or else that of the end. */
+    /** Returns the start time if known, and otherwise the end time. */
     public long beginNanos() {
         return startNanos == 0 ? timeNanos : startNanos;
     }
 
-    /** Only the latest runs need their texts. */
+    /** Returns a copy without the detail and source strings, which only the most recent runs need. */
     Run withoutTexts() {
         return detail.isEmpty() && source.isEmpty()
                 ? this

@@ -8,7 +8,10 @@ import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.state.command.TimeFamilies;
 import java.util.Optional;
 
-/** The gauges that pings set in their group. No push can have these names, and a PUT leaves them alone. They belong to the format of the log. */
+/**
+ * The gauges that pings set in their group. Pushes cannot use these names, and a PUT does not remove the gauges. The
+ * definitions are part of the log format.
+ */
 public enum RunFamilies {
     // Sorted by name.
     DURATION("duration_seconds", "Duration of the last run that has ended, if it has reported its start."),

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The runs of one group. Most groups have {@link #NONE}, because a push without a problem leaves no record here.
+ * The recorded runs of one group. Most groups have {@link #NONE}, because ordinary successful pushes are not recorded.
  *
- * @param pushes the latest pushes that had a problem or ended one, the oldest one first
- * @param times when the group was pushed, if a rule judges each group by itself
- * @param warnings the latest one of each kind
+ * @param pushes the most recent pushes that failed or recovered from a failure, oldest first
+ * @param times the group's push times, if a rule evaluates each group separately
+ * @param warnings the latest warning of each kind
  */
 public record RunHistory(
         PingHistory pings,
@@ -27,17 +27,17 @@ public record RunHistory(
     public static final RunHistory NONE = new RunHistory(
             PingHistory.NONE, List.of(), Optional.empty(), ProcessHistory.NONE, List.of(), Optional.empty());
 
-    /** The length of each list of runs. This belongs to the format of the log. */
+    /** The maximum length of each list of runs. Part of the log format. */
     public static final int KEPT = 20;
 
     private static final int RUN_BYTES = 64;
     private static final int PAUSE_BYTES = 16;
 
-    /** A warning with its latest time, in Unix nanoseconds. */
+    /** A warning and the time of its last occurrence, in Unix nanoseconds. */
     public record Warned(Warning warning, long timeNanos) {
         private static final long SHOWN_NANOS = Duration.ofHours(12).toNanos();
 
-        /** A warning is over when a much later push has not repeated it. */
+        /** Returns whether the warning is stale, because a much later push did not raise it again. */
         public boolean isOver(long pushTimeNanos) {
             return pushTimeNanos - timeNanos > SHOWN_NANOS;
         }
@@ -47,19 +47,19 @@ public record RunHistory(
         pushes = List.copyOf(pushes);
     }
 
-    @SuppressWarnings("ReferenceEquality") // a shortcut for nearly all groups
+    @SuppressWarnings("ReferenceEquality") // fast path for nearly all groups
     public boolean isEmpty() {
         return this == NONE || equals(NONE);
     }
 
-    /** Returns the last push, if it was refused or has met a condition. */
+    /** Returns the last push, if it was rejected or met a failure condition. */
     public Optional<Run> problem() {
         return pushes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(pushes.get(pushes.size() - 1)).filter(Run::isFailure);
     }
 
-    /** Returns whether the last run has failed, or has not ended. */
+    /** Returns whether the last run failed or is unfinished. */
     public boolean hasTrouble() {
         return pings.running().isPresent()
                 || pings.last().filter(Run::isFailure).isPresent()
@@ -83,7 +83,7 @@ public record RunHistory(
         return new RunHistory(pings, pushes, times, processes, warnings, next);
     }
 
-    /** Returns the number of ended runs of all kinds. */
+    /** Returns the total number of finished runs recorded from pings, pushes and exports. */
     public int count() {
         return pings.ended().size() + pushes.size() + processes.runs().size();
     }
@@ -109,7 +109,7 @@ public record RunHistory(
         return new RunHistory(pings, pushes, times, processes, List.copyOf(latest.values()), stated);
     }
 
-    /** Returns the runs after one more at this time, in Unix seconds. */
+    /** Returns a copy with another push time recorded, in Unix seconds. */
     public RunHistory counting(long time) {
         PushHistory next =
                 times.map(old -> old.with(time, true, PushHistory.Depth.FULL)).orElseGet(() -> PushHistory.of(time));
@@ -126,7 +126,7 @@ public record RunHistory(
                 .toList();
     }
 
-    /** Estimates the size in memory. That decides what the trash keeps, so the estimate belongs to the format of the log. */
+    /** Estimates the size in memory. The estimate determines what the trash keeps, so it is part of the log format. */
     public long bytes() {
         return (long) RUN_BYTES
                         * (pings.ended().size()

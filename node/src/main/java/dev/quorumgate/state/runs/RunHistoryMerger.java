@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Combines the runs of a backup or of a deleted group with the present ones. */
+/** Merges the runs from a backup or a deleted group into a group's current runs. */
 public final class RunHistoryMerger {
     private RunHistoryMerger() {}
 
     /**
-     * Returns the present runs with those that only the earlier state has.
+     * Returns the current runs, plus the runs that only the earlier history contains.
      *
-     * @param isPushedSince whether a later push has succeeded, which has ended any problem of the earlier pushes
+     * @param isPushedSince true if a later push has succeeded, which resolves any earlier push failure
      */
     public static RunHistory merge(RunHistory present, RunHistory earlier, long savedAtNanos, boolean isPushedSince) {
         return new RunHistory(
@@ -32,7 +32,7 @@ public final class RunHistoryMerger {
         List<Run> ended = around(present.ended(), earlier.ended());
         boolean hasLaterFailure =
                 present.ended().stream().anyMatch(run -> run.isFailure() && run.timeNanos() > savedAtNanos);
-        // A later ping may have been the end of a run that was open.
+        // A later ping may have finished a run that was still in progress in the earlier history.
         PingHistory running = present.equals(PingHistory.NONE) ? earlier : present;
         return new PingHistory(
                 ended,
@@ -41,7 +41,10 @@ public final class RunHistoryMerger {
                 hasLaterFailure || ended.equals(present.ended()) ? present.output() : earlier.output());
     }
 
-    /** The earlier history is the longer one, as a deletion stays in the trash for only a day. */
+    /**
+     * Appends the current push times to the earlier history, which is the longer one because the trash keeps a deletion
+     * for only a day.
+     */
     private static Optional<PushHistory> times(Optional<PushHistory> present, Optional<PushHistory> earlier) {
         if (present.isEmpty()
                 || earlier.isEmpty()

@@ -5,18 +5,22 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When a group has run, in far less memory than a {@link PushHistory} takes. Times are Unix nanoseconds, and 0 means never.
+ * A summary of when a group has run, which takes far less memory than a {@link PushHistory}. Times are Unix
+ * nanoseconds, and 0 means never.
  *
- * @param pauseSeconds the longest pause in the period of the last run
- * @param earlierPauseSeconds the same for the period before it
- * @param emptyPushNanos the time of a later POST without metrics, which has moved the push time but is no run
+ * @param pauseSeconds the longest gap between runs in the 35-day period that contains the last run
+ * @param earlierPauseSeconds the longest gap in the previous period
+ * @param emptyPushNanos the time of a later POST without metrics, which updated the push time but is not a run
  */
 public record RunIntervals(
         long firstNanos, long lastNanos, int pauseSeconds, int earlierPauseSeconds, long emptyPushNanos) {
-    /** Of a group whose push time says all that is known. */
+    /** The value for a group whose push time is all that is known about its runs. */
     public static final RunIntervals NONE = new RunIntervals(0, 0, 0, 0, 0);
 
-    /** An outage is forgotten after one or two periods. This belongs to the format of the log. */
+    /**
+     * The period over which the longest gap is tracked, so an outage ages out after one or two periods. Part of the log
+     * format.
+     */
     private static final long PERIOD_NANOS = Duration.ofDays(35).toNanos();
 
     public boolean isEmpty() {
@@ -27,7 +31,7 @@ public record RunIntervals(
         return Math.max(pauseSeconds, earlierPauseSeconds);
     }
 
-    /** Returns the pace after a run. The first run of a group needs none. */
+    /** Returns the intervals after another run. A group's first run needs no record. */
     public RunIntervals ran(long timeNanos) {
         if (lastNanos == 0) {
             return isEmpty() ? this : of(timeNanos);
@@ -38,7 +42,7 @@ public record RunIntervals(
                 : new RunIntervals(firstNanos, timeNanos, pause, pauseSeconds, 0);
     }
 
-    /** Returns the pace with the runs that the group had before it began again. */
+    /** Returns a copy that includes the runs from before the group was recreated. */
     public RunIntervals after(RunIntervals earlier) {
         if (earlier.lastNanos == 0 || earlier.lastNanos >= firstNanos) {
             return this;

@@ -1,4 +1,7 @@
-/** When jobs and groups have run, and with which result. These are facts; {@code gateway.jobs} draws the conclusions. */
+/**
+ * Records when jobs and groups have run, and with what result. {@code gateway.jobs} derives the job states from these
+ * records.
+ */
 @NullMarked
 package dev.quorumgate.state.runs;
 

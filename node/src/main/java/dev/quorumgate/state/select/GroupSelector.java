@@ -9,13 +9,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Selects the groups whose grouping labels all matchers match. Without matchers, it selects every group. Immutable. */
+/**
+ * Selects the groups whose grouping labels satisfy all of its label matchers. A selector without matchers selects every
+ * group. Immutable.
+ */
 public final class GroupSelector {
     public static final GroupSelector ALL = new GroupSelector(List.of());
 
     public static final int MATCHERS_MAX = 20;
 
-    /** Represents any job. No real job has this name. It consists of letters only, so that wide patterns match it. */
+    /**
+     * A probe key for an arbitrary job. No real job has this name, and it contains only letters so that broad patterns
+     * match it.
+     */
     private static final GroupingKey ANY_JOB = GroupingKey.of(Map.of(GroupingKey.JOB, "xqzxqzxqz"));
 
     private final List<LabelMatcher> matchers;
@@ -51,25 +57,28 @@ public final class GroupSelector {
         return matchers;
     }
 
-    /** Returns the selector with some of the matchers. */
+    /** Returns a selector with only the matchers that satisfy the predicate. */
     public GroupSelector only(Predicate<LabelMatcher> isKept) {
         return new GroupSelector(matchers.stream().filter(isKept).toList());
     }
 
-    /** Returns the same matchers, with patterns after all others. */
+    /** Returns the matchers in evaluation order, with regular expressions last. */
     public List<LabelMatcher> cheapestFirst() {
         return cheapestFirst;
     }
 
     /**
-     * Returns whether groups are selected whatever their job is, if they have no other label. Such a selector may select all
-     * groups. PromQL checks whether the empty label set matches, but no group is without a job, so {@code job!=""} would pass.
+     * Returns whether the selector matches an arbitrary job with no other labels, and so may select all groups.
+     * PromQL's test against the empty label set would miss {@code job!=""}, which matches every group.
      */
     public boolean choosesAnyJob() {
         return matches(ANY_JOB);
     }
 
-    /** Returns whether a group is selected. Patterns from requests need a {@link Selection}, which limits their time. */
+    /**
+     * Returns whether a group is selected. For patterns from requests, use a {@link Selection}, which limits the
+     * matching time.
+     */
     public boolean matches(GroupingKey key) {
         for (LabelMatcher matcher : cheapestFirst) {
             if (!matcher.matches(matcher.valueIn(key))) {
@@ -79,7 +88,9 @@ public final class GroupSelector {
         return true;
     }
 
-    /** Returns the job that all selected groups have, if a matcher demands one. Their keys are neighbours. */
+    /**
+     * Returns the job name that an equality matcher requires, if any. The groups of one job are adjacent in key order.
+     */
     public Optional<String> onlyJob() {
         return matchers.stream()
                 .filter(matcher ->
@@ -89,7 +100,7 @@ public final class GroupSelector {
                 .findFirst();
     }
 
-    /** Returns the labels that all selected groups have. It must name a job. */
+    /** Returns the labels that all selected groups share. The selector must name an exact job. */
     public GroupingKey commonKey() {
         Map<String, String> labels = new TreeMap<>();
         matchers.stream()
@@ -113,7 +124,7 @@ public final class GroupSelector {
         return matchers.hashCode();
     }
 
-    /** Returns a text for people: <code>{job="a",zone=~"eu-.*"}</code>. */
+    /** Returns a human-readable form, such as <code>{job="a",zone=~"eu-.*"}</code>. */
     @Override
     public String toString() {
         return matchers.stream().map(LabelMatcher::toString).collect(Collectors.joining(",", "{", "}"));

@@ -1,16 +1,18 @@
 package dev.quorumgate.state.select;
 
-/** A part of a request that cannot be parsed or used. This is a mistake of the client, not a fault. */
+/**
+ * Thrown when a request parameter or body field is malformed or unusable. Indicates a client error, not a server fault.
+ */
 public final class InvalidParameterException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final String parameter;
 
     /**
-     * Creates a refusal.
+     * Creates the exception.
      *
-     * @param parameter name of the parameter, or place in the body, such as {@code pushes[2].labels}
-     * @param message the mistake, and the expected form
+     * @param parameter the parameter name, or a path in the body such as {@code pushes[2].labels}
+     * @param message describes the error and the expected form
      */
     public InvalidParameterException(String parameter, String message) {
         super(message, null, false, false);

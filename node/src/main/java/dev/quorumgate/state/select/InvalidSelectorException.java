@@ -1,6 +1,6 @@
 package dev.quorumgate.state.select;
 
-/** A selector cannot be used, because a pattern is malformed or too large. The message names the pattern and the reason. */
+/** Thrown when a selector's pattern is malformed or too large. The message names the pattern and the reason. */
 public final class InvalidSelectorException extends Exception {
     private static final long serialVersionUID = 1L;
 

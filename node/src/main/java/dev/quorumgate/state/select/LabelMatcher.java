@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  * A condition on one label, as in PromQL: an absent label counts as empty, and a pattern must match the whole value.
  * Immutable.
  *
- * <p>Patterns are those of RE2. A match takes time in proportion to the value. The library has its own Unicode tables, so nodes
- * with different Java versions decide alike. It asks Java only if case is ignored, and then runs into an endless loop for some
- * characters. So such a pattern may contain only ASCII.
+ * <p>Patterns use RE2J, which matches in linear time and has its own Unicode tables, so nodes with different Java
+ * versions agree. Only case-insensitive matching relies on the JDK, and it loops forever for some characters.
+ * Case-insensitive patterns are therefore restricted to ASCII.
  */
 public final class LabelMatcher {
     static final int PATTERN_LENGTH_MAX = 500;
 
     /**
-     * Maximum size of one pattern, and of all patterns of a selector, in compiled instructions. Each step of a match may look at
-     * all of them.
+     * The maximum number of compiled instructions in one pattern, and in all patterns of a selector. Matching may visit
+     * every instruction for each character.
      */
     static final int PROGRAM_SIZE_MAX = 1000;
 
@@ -39,7 +39,7 @@ public final class LabelMatcher {
 
     private static final java.util.regex.Pattern IGNORES_CASE = java.util.regex.Pattern.compile("\\(\\?[imsU-]*i");
 
-    /** A character, or an escape for one: {@code \x{e4}}, {@code \344}, {@code \pL}. */
+    /** Matches a non-ASCII character, or an escape that may denote one: {@code \x{e4}}, {@code \344}, {@code \pL}. */
     private static final java.util.regex.Pattern BEYOND_ASCII =
             java.util.regex.Pattern.compile("[^\\x00-\\x7f]|\\\\[xpP0-9]");
 
@@ -72,7 +72,10 @@ public final class LabelMatcher {
     private final Optional<Pattern> pattern;
     private final int hash;
 
-    /** Groups are sorted by job, so a pattern often meets the same value many times in a row. */
+    /**
+     * Caches the last match result. Groups are sorted by job, so a pattern often sees the same value many times in a
+     * row.
+     */
     private volatile @Nullable Match latest;
 
     private record Match(String value, boolean isMatch) {}
@@ -88,12 +91,12 @@ public final class LabelMatcher {
     /**
      * Creates a matcher.
      *
-     * @param value a pattern, if the operator needs one
+     * @param value the literal label value, or a regular expression for {@code =~} and {@code !~}
      * @throws InvalidSelectorException if the pattern is malformed or too large
      */
     public static LabelMatcher of(String name, Operator operator, String value) throws InvalidSelectorException {
         if (!Utf16.isWellFormed(name) || !Utf16.isWellFormed(value)) {
-            // The log would have another character in its place, and other groups would match.
+            // The log would store a replacement character, so different groups would match.
             throw new InvalidSelectorException("the label matcher has a lone surrogate, which is not a character");
         }
         return new LabelMatcher(
@@ -112,7 +115,6 @@ public final class LabelMatcher {
         return value;
     }
 
-    /** Returns whether this value matches. */
     public boolean matches(String found) {
         return switch (operator) {
             case EQUAL -> found.equals(value);
@@ -149,13 +151,13 @@ public final class LabelMatcher {
         return hash;
     }
 
-    /** Returns a text for people: {@code zone=~"eu-.*"}. */
+    /** Returns a human-readable form, such as {@code zone=~"eu-.*"}. */
     @Override
     public String toString() {
         return name + operator.symbol + "\"" + value + "\"";
     }
 
-    /** Returns the value of the label in a key. */
+    /** Returns the value of this matcher's label in the key, or an empty string if the label is absent. */
     public String valueIn(GroupingKey key) {
         return valueIn(key.labels());
     }
@@ -193,7 +195,7 @@ public final class LabelMatcher {
             throw new InvalidSelectorException("the pattern \"" + value + "\" for label '" + name
                     + "' is not a valid RE2 regular expression: " + e.getDescription());
         } catch (StackOverflowError e) {
-            throw tooMuch(name); // deeply nested; the size of the result would not show that
+            throw tooMuch(name); // deep nesting, which the program size does not reveal
         }
     }
 
@@ -203,7 +205,10 @@ public final class LabelMatcher {
                 + " counts smaller");
     }
 
-    /** Returns at least the length of the pattern with each repetition written out. */
+    /**
+     * Returns an upper bound for the pattern's length with all counted repetitions expanded, capped just above the
+     * limit.
+     */
     private static long expandedLength(String pattern) {
         return COUNT.matcher(pattern)
                 .results()

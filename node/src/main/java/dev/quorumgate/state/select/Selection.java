@@ -10,21 +10,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the groups that a selector matches, and counts the steps of its patterns. A match takes as many steps as its program has
- * instructions, for each character of the value and one more. Results for values are remembered. If the limit would be exceeded,
- * the search fails. For one thread, and for one use.
+ * Finds the groups that a selector matches, and fails if pattern matching would exceed a step limit. A match costs the
+ * pattern's instruction count times the value's length plus one. Results are cached by label value. Single-use and not
+ * thread-safe.
  *
- * <p>This failure decides what a replica stores. So the way of counting, the order and the remembered results are part of the log
- * format, and so is the size of programs in RE2J. The limit is part of the command.
+ * <p>A failure affects what a replica stores, so the step count, evaluation order, caching and RE2J's program sizes are
+ * part of the log format. The command carries the limit.
  */
 public final class Selection {
-    /** The highest limit: about a second for the worst patterns on an idle core. */
+    /** The highest allowed limit on matching steps: about one second for the worst patterns on an idle core. */
     public static final long STEPS_MAX = 100_000_000;
 
-    /** The highest limit for one match of a command that takes effect in steps, because a step cannot end within a match. */
+    /**
+     * The step limit for a single match in a command that spans several log entries, because a match cannot be paused.
+     */
     private static final long MATCH_STEPS_MAX = 8_000_000;
 
-    /** Number of values whose results are remembered, for all patterns together. */
+    /** The maximum number of cached match results, across all patterns. */
     public static final int REMEMBERED_MAX = 100_000;
 
     private final List<LabelMatcher> matchers;
@@ -35,14 +37,14 @@ public final class Selection {
     private int remembered;
     private long groups;
 
-    /** @param stepsMax limit for the steps of the patterns */
+    /** Creates a selection that may use at most {@code stepsMax} pattern matching steps. */
     public Selection(GroupSelector selector, long stepsMax) {
         this.matchers = selector.cheapestFirst();
         this.stepsMax = stepsMax;
         matchers.forEach(any -> known.add(new HashMap<>()));
     }
 
-    /** Returns a selection that tries a selector before it gets into the log. */
+    /** Returns a selection that tests a command's selector before the command is appended to the log. */
     public static Selection forCommand(GroupSelector selector) {
         Selection selection = new Selection(selector, STEPS_MAX);
         selection.matchStepsMax = MATCH_STEPS_MAX;
@@ -98,7 +100,7 @@ public final class Selection {
 
     private void take(long more) throws SelectorTooExpensiveException {
         if (more > stepsMax - steps) {
-            // The result of a log entry includes this text, and must not change with the version.
+            // This message is part of a log entry's result, so it must not change between versions.
             throw new SelectorTooExpensiveException("the patterns take too long to match: " + (steps + more)
                     + " steps for the first " + groups + " groups, at most " + stepsMax
                     + " are possible (a match takes the size of the pattern times the length of the value); use simpler"

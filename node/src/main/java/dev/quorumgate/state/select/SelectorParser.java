@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
  * without braces. Strings are in double or single quotes with Go's escapes, or in backquotes.
  */
 public final class SelectorParser {
-    /** The parameter with matchers, which can be repeated. */
+    /** The name of the repeatable request parameter that contains matchers. */
     public static final String PARAMETER = "match";
 
-    /** The label that stands for the name of a metric. */
+    /** The pseudo-label that holds the metric name. */
     public static final String METRIC_NAME = "__name__";
 
     private static final Pattern BARE_METRIC_NAME = Pattern.compile("[A-Za-z_:][\\w:]*+");
@@ -24,7 +24,7 @@ public final class SelectorParser {
 
     private final String text;
 
-    /** Whether values need no quotes. */
+    /** True when parsing a search query, in which values need no quotes. */
     private final boolean isSearch;
 
     private int position;
@@ -38,13 +38,13 @@ public final class SelectorParser {
         this.isSearch = isSearch;
     }
 
-    /** The parts of a search. The words are in lower case. */
+    /** A parsed search query: label matchers and lowercase search words. */
     public record Terms(GroupSelector selector, List<String> words) {}
 
     /**
-     * Returns the selector for all matchers in some texts. Without any, it selects every group.
+     * Parses the matchers in all strings into one selector. An empty list selects every group.
      *
-     * @throws InvalidParameterException at the first mistake, with its place
+     * @throws InvalidParameterException for the first error, with its position
      */
     public static GroupSelector selector(List<String> texts) throws InvalidParameterException {
         List<LabelMatcher> matchers = new ArrayList<>();
@@ -55,8 +55,9 @@ public final class SelectorParser {
     }
 
     /**
-     * Parses a selector of series: <code>m</code>, <code>m{a="x"}</code>, <code>{a="x"}</code> or <code>{"my.metric",a="x"}</code>. A metric
-     * name becomes a matcher for {@link #METRIC_NAME}. An empty text has no matchers.
+     * Parses a series selector: <code>m</code>, <code>m{a="x"}</code>, <code>{a="x"}</code> or
+     * <code>{"my.metric",a="x"}</code>. A metric name becomes a matcher for {@link #METRIC_NAME}. An empty string
+     * yields no matchers.
      */
     public static GroupSelector series(String text) throws InvalidParameterException {
         return selectorOf(new SelectorParser(text.strip(), false).nameAndMatchers());
@@ -100,7 +101,7 @@ public final class SelectorParser {
         }
     }
 
-    /** Parses the text of a search: matchers and words, separated by blanks or commas. */
+    /** Parses a search query, which consists of matchers and words separated by spaces or commas. */
     public static Terms search(String text) throws InvalidParameterException {
         SelectorParser parser = new SelectorParser(text, true);
         List<LabelMatcher> matchers = new ArrayList<>();
@@ -119,7 +120,7 @@ public final class SelectorParser {
         return new Terms(selectorOf(matchers), words);
     }
 
-    /** Returns whether more text follows. */
+    /** Skips separators, and returns whether any input remains. */
     private boolean skipSeparators() {
         while (position < text.length() && isSeparator(text.charAt(position))) {
             position++;
@@ -127,7 +128,6 @@ public final class SelectorParser {
         return position < text.length();
     }
 
-    /** Reads a word or a value without quotes. */
     private String bare() {
         int start = position;
         while (position < text.length() && !isSeparator(text.charAt(position))) {
@@ -174,7 +174,7 @@ public final class SelectorParser {
         LabelMatcher.Operator operator = operator();
         skipBlanks();
         String bare = isSearch && !isQuote() ? bare() : "";
-        // A brace after a bare value belongs to a pattern, which must not be cut in two.
+        // A brace after an unquoted value belongs to a pattern, which must not be split.
         if (bare.isEmpty() ? !isQuote() : text.startsWith("{", position)) {
             throw expected("a value in quotes, as in " + name + operator.symbol() + "\"value\"");
         }
@@ -278,7 +278,7 @@ public final class SelectorParser {
         return (int) codePoint;
     }
 
-    /** Skips {@code symbol} if it comes next. */
+    /** Consumes {@code symbol} if it is the next token, and returns whether it was. */
     private boolean takes(String symbol) {
         skipBlanks();
         if (!text.startsWith(symbol, position)) {

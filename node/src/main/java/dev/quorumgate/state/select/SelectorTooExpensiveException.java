@@ -1,6 +1,6 @@
 package dev.quorumgate.state.select;
 
-/** A selector needs too much time to find its groups. The message has the cause and advice. */
+/** Thrown when matching a selector would take too long. The message gives the cause and a remedy. */
 public final class SelectorTooExpensiveException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,7 @@
-/** Selects groups by the labels of their keys. Start at {@link dev.quorumgate.state.select.GroupSelector}. */
+/**
+ * Parses selectors, and matches them against grouping labels. Start at
+ * {@link dev.quorumgate.state.select.GroupSelector}.
+ */
 @NullMarked
 package dev.quorumgate.state.select;
 

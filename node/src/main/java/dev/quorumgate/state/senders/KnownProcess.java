@@ -11,14 +11,17 @@ import java.util.Set;
 import java.util.function.LongUnaryOperator;
 
 /**
- * What the cluster remembers about a process between its exports. See {@link ExportingProcess} for the fields of the same names.
+ * The state that the cluster keeps about an OTLP process between its exports. {@link ExportingProcess} documents the
+ * components of the same name.
  *
- * @param id finds its levels
- * @param resource that of its first export. Its streams stay under this hash if its attributes change
- * @param parent the {@code resource} of the first known process with its start, which is its parent or a sibling; 0 for none
- * @param forgottenNanos its last export before it was forgotten; 0 if it never was
- * @param run the sequence number of the first export of its present run
- * @param runStartNanos by the clock of the log
+ * @param id the key under which the process's gauge values are stored
+ * @param resource the resource hash of the first export, which still identifies the process's streams if its attributes
+ *     change
+ * @param parent the {@code resource} of the first known process with the same start time (the parent or a sibling), or
+ *     0 if there is none
+ * @param forgottenNanos the time of the last export before the process was evicted, or 0 if it never was
+ * @param run the sequence number of the current run's first export
+ * @param runStartNanos the current run's start time, according to log entry timestamps
  */
 public record KnownProcess(
         long id,
@@ -33,7 +36,10 @@ public record KnownProcess(
         List<Integer> attributes) {
     private static final int FIXED_BYTES = 8 * Long.BYTES + 1;
 
-    /** The resources that one collector makes are exported together. A change of one resource comes later. */
+    /**
+     * The window in which exports count as simultaneous. A collector exports its different resources together, whereas
+     * a change to one resource arrives later.
+     */
     private static final long TOGETHER_NANOS = Duration.ofSeconds(1).toNanos();
 
     public static KnownProcess decode(byte[] encoded) {
@@ -70,7 +76,10 @@ public record KnownProcess(
         return out.array();
     }
 
-    /** Returns whether an export with the same key is from this process. Attributes may come and go, but another value needs a proof. */
+    /**
+     * Returns whether an export with the same lookup key comes from this process. Attributes may be added or removed,
+     * but a changed value requires further proof of identity.
+     */
     public boolean isSenderOf(ExportingProcess sent) {
         if (sent.resource() == resource || sent.has(Trait.SIBLING)) {
             return sent.resource() == resource;
@@ -82,7 +91,9 @@ public record KnownProcess(
                 || (sent.has(Trait.CERTAIN) && Math.abs(sent.timeNanos() - timeNanos) >= TOGETHER_NANOS);
     }
 
-    /** Returns whether another process has the same start because of a fork. */
+    /**
+     * Returns whether an export comes from a different process that shares this process's start time because of a fork.
+     */
     public boolean isRelativeOf(ExportingProcess sent) {
         return sent.has(Trait.CUMULATIVE)
                 && sent.has(Trait.NANOSECONDS)

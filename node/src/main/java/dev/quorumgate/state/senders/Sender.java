@@ -4,22 +4,25 @@ import dev.quorumgate.metrics.model.Hash64;
 import java.util.Comparator;
 
 /**
- * The last values of the cumulative streams that one process has started together. An export with deltas, a {@link KnownProcess} and
- * its levels are remembered in the same form. Times are Unix nanoseconds. Immutable.
+ * The last values of the cumulative OTLP streams that one process started together. Delta exports, a
+ * {@link KnownProcess} and its gauge values are stored in the same form. Times are Unix nanoseconds. Immutable.
  *
- * @param share see {@link Senders#shareOf}
- * @param startNanos the start of its streams by its own clock; 0 if it can be forgotten without a trace
- * @param seenNanos the time of the log entry with its last export
- * @param hasReturned whether it may have been forgotten before, so that a stream without a value here may have counted already
+ * @param share the job's partition, from {@link Senders#shareOf}
+ * @param startNanos the streams' start time by the process's clock, or 0 if eviction needs no tombstone
+ * @param seenNanos the timestamp of the log entry that contained the last export
+ * @param hasReturned true if the sender may have been evicted before, so a stream without a stored value may already
+ *     have been counted
  */
 public record Sender(long id, int share, long startNanos, long seenNanos, boolean hasReturned, StreamValues values) {
     static final Comparator<Sender> OLDEST_FIRST =
             Comparator.comparingLong(Sender::seenNanos).thenComparingLong(Sender::id);
 
-    /** Its objects, and its places in two trees. */
+    /** The estimated overhead of a sender's objects and its entries in two trees. */
     private static final long OWN_BYTES = 160;
 
-    /** Estimates the size in memory. It determines which senders are forgotten, so it is part of the log format. */
+    /**
+     * Estimates the size in memory. The estimate determines which senders are evicted, so it is part of the log format.
+     */
     public long bytes() {
         return OWN_BYTES + values.packed().length;
     }

@@ -10,10 +10,10 @@ import java.util.Objects;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A short mark for each forgotten sender, which distinguishes one that returns from one that was never seen. The marks are spread over pages by
- * their ids, the oldest one first. The constants belong to the format of the log. Immutable.
+ * Holds a small tombstone for each evicted sender, to distinguish a returning sender from a new one. Tombstones are
+ * assigned to pages by sender ID, oldest first within a page. The constants are part of the log format. Immutable.
  *
- * @param pages the caller must not change the arrays
+ * @param pages the encoded tombstones by page number; callers must not modify the arrays
  */
 public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, long hash) {
     static final SenderTombstones NONE = new SenderTombstones(SortedTree.empty(Comparator.naturalOrder()), 0, 0);
@@ -23,10 +23,10 @@ public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, lo
     private static final long SHARE_MASK = Senders.SHARES - 1;
     private static final long SECOND = 1_000_000_000;
 
-    /** Its times are rounded up to seconds. */
+    /** A decoded tombstone, with times rounded up to whole seconds. */
     record Mark(int page, int share, long startNanos, long seenNanos) {}
 
-    /** Returns the latest export of a forgotten sender; 0 if it has no mark. */
+    /** Returns the time of an evicted sender's last export, or 0 if the sender has no tombstone. */
     public long seenNanos(long id) {
         ByteBuffer page = ByteBuffer.wrap(page(pageOf(id)));
         for (int at = page.limit() - MARK_BYTES; at >= 0; at -= MARK_BYTES) {
@@ -37,7 +37,7 @@ public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, lo
         return 0;
     }
 
-    /** Returns the usual size of a page, which a search reads and a change copies. */
+    /** Returns the average page size, which is how much a lookup reads and an update copies. */
     public long pageBytes() {
         return bytes >> PAGE_BITS;
     }
@@ -54,7 +54,7 @@ public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, lo
                 pages.with(pageOf(id), next), bytes + MARK_BYTES, hash + Hash64.of(next, old.length, next.length));
     }
 
-    /** Adds a stored page. */
+    /** Returns a copy with a page of tombstones loaded from storage. */
     SenderTombstones withPage(int number, byte[] page) {
         long sum = hash;
         for (int at = 0; at < page.length; at += MARK_BYTES) {
@@ -63,7 +63,7 @@ public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, lo
         return new SenderTombstones(pages.with(number, page), bytes + page.length, sum);
     }
 
-    /** Returns a stored page with other times, which are Unix seconds. */
+    /** Returns a copy of an encoded page with the function applied to each timestamp, in Unix seconds. */
     public static byte[] withTimes(byte[] page, LongUnaryOperator map) {
         ByteBuffer next = ByteBuffer.wrap(page.clone());
         for (int at = 0; at < page.length; at += Integer.BYTES) {
@@ -74,7 +74,7 @@ public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, lo
         return next.array();
     }
 
-    /** There must be a mark. */
+    /** Returns the oldest tombstone. The table must not be empty. */
     Mark oldest() {
         Mark oldest = null;
         for (Leaf<Integer, byte[]> leaf : pages) {

@@ -9,8 +9,11 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * The senders that the cluster remembers. Each job has a share, so that a busy job displaces its own senders. A forgotten sender leaves one of the {@link SenderTombstones}.
- * When that is dropped too, its share still knows up to which start time it has lost senders. The constants belong to the format of the log. Immutable.
+ * The OTLP senders that the cluster tracks, partitioned by job so that a busy job evicts its own senders. The constants
+ * are part of the log format. Immutable.
+ *
+ * <p>An evicted sender leaves an entry in {@link SenderTombstones}. When the tombstone is evicted too, the partition
+ * keeps a watermark: the latest start time of the senders it has lost.
  */
 public final class Senders {
     public static final Senders EMPTY = new Senders(
@@ -20,10 +23,10 @@ public final class Senders {
             0,
             0);
 
-    /** Jobs are spread over a fixed number of shares, because a share can never be dropped. */
+    /** The number of partitions, which is fixed because a partition can never be removed. */
     static final int SHARES = 1024;
 
-    /** A sender that was silent for longer is forgotten first, whatever its share is. */
+    /** The inactivity after which a sender is evicted first, regardless of its partition. */
     private static final long SILENT_NANOS = Duration.ofHours(1).toNanos();
 
     private static final Share UNUSED = new Share(SortedTree.empty(Sender.OLDEST_FIRST), 0, Forgotten.NONE);
@@ -34,10 +37,13 @@ public final class Senders {
     private final long bytes;
     private final long hash;
 
-    /** The senders of some jobs. */
+    /** The senders of the jobs that hash to one partition. */
     public record Share(SortedTree<Sender, Boolean> oldestFirst, long bytes, Forgotten forgotten) {}
 
-    /** The latest start, and the latest export, of all cumulative senders that a share has forgotten. */
+    /**
+     * The latest start time and latest export time among a partition's evicted cumulative senders that have no
+     * tombstone.
+     */
     public record Forgotten(long startNanos, long seenNanos) {
         static final Forgotten NONE = new Forgotten(0, 0);
 
@@ -75,7 +81,7 @@ public final class Senders {
         return marks;
     }
 
-    /** Returns the sum of {@link Sender#bytes}, with the size of the marks. */
+    /** Returns the estimated size of all senders and tombstones. */
     public long bytes() {
         return bytes + marks.bytes();
     }
@@ -84,19 +90,22 @@ public final class Senders {
         return hash + marks.hash();
     }
 
-    /** Returns whether an unknown sender may be a forgotten one. The age of its stream also shows that if its clock is ahead. */
+    /**
+     * Returns whether an unknown sender may have been evicted earlier. The stream's age is checked too, in case the
+     * sender's clock is ahead.
+     */
     public boolean mayHaveForgotten(int share, StreamIds stream, long nowNanos) {
         long until = share(share).forgotten.startNanos;
         long age = Math.max(0, stream.timeNanos() - stream.startNanos());
         return until > 0 && Math.min(stream.startNanos(), nowNanos - age) <= until;
     }
 
-    /** Returns the latest export of the senders that a share has forgotten without a mark. */
+    /** Returns the latest export time among a partition's evicted senders that have no tombstone. */
     public long forgottenUntil(int share) {
         return share(share).forgotten.seenNanos;
     }
 
-    /** Adds a stored page of marks. */
+    /** Returns a copy with a page of tombstones loaded from storage. */
     public Senders withMarks(int number, byte[] page) {
         return withMarks(marks.withPage(number, page));
     }
@@ -105,20 +114,20 @@ public final class Senders {
         return new Senders(byId, shares, next, bytes, hash);
     }
 
-    /** Removes a sender without a trace. */
+    /** Returns a copy without the sender, leaving no tombstone. */
     public Senders without(long id) {
         Sender old = byId.get(id);
         return old == null ? this : changed(old, -1, byId.without(id));
     }
 
-    /** Adds a sender, in place of the one with its id. */
+    /** Returns a copy with the sender added, replacing any sender with the same ID. */
     public Senders with(Sender sender) {
         Sender old = byId.get(sender.id());
         Senders rest = old == null ? this : changed(old, -1, byId);
         return rest.changed(sender, 1, byId.with(sender.id(), sender));
     }
 
-    /** Returns a copy in which a share has forgotten senders up to at least these times. */
+    /** Returns a copy in which a partition's eviction watermarks are at least the given times. */
     public Senders withForgotten(int number, long startNanos, long seenNanos) {
         Share share = share(number);
         Forgotten next = new Forgotten(
@@ -131,8 +140,10 @@ public final class Senders {
                 hash + next.hash(number) - share.forgotten.hash(number));
     }
 
-    /** Forgets the oldest sender of all if it is silent, and otherwise the oldest one of the largest share. If the marks have more than a quarter of the
-     * memory, it drops the oldest mark instead. There must be one of these. */
+    /**
+     * Evicts the oldest sender overall if it is inactive, and otherwise the oldest sender of the largest partition. If
+     * tombstones use over a quarter of the memory, evicts the oldest tombstone instead. The table must not be empty.
+     */
     public Senders withoutOne(long nowNanos, boolean leavesMark) {
         if (4 * marks.bytes() > bytes()) {
             SenderTombstones.Mark mark = marks.oldest();
@@ -155,14 +166,18 @@ public final class Senders {
         if (gone.startNanos() == 0) {
             return rest;
         }
-        // A clock that is ahead must not make the senders of the future look forgotten.
+        // Cap the start time, so that a fast clock cannot make future senders look evicted.
         long start = Math.min(gone.startNanos(), gone.seenNanos());
         return leavesMark
                 ? rest.withMarks(marks.with(gone.id(), gone.share(), start, gone.seenNanos()))
                 : rest.withForgotten(gone.share(), start, gone.seenNanos());
     }
 
-    /** @param sign 1 if the sender comes, and -1 if it goes */
+    /**
+     * Returns a copy whose partition, size and hash reflect an added or removed sender.
+     *
+     * @param sign 1 to add the sender, or -1 to remove it
+     */
     private Senders changed(Sender sender, int sign, SortedTree<Long, Sender> nextById) {
         Share share = share(sender.share());
         Share next = new Share(

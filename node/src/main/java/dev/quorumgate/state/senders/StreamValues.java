@@ -8,7 +8,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by the ids of their streams, in one array: the number of streams, the sorted ids, each with the end of its value, and the values. Immutable.
+ * An immutable map from OTLP stream ID to value, packed into one array. The array holds the stream count, then the
+ * sorted IDs with the end offsets of their values, then the values.
  */
 public final class StreamValues {
     public static final StreamValues NONE = new StreamValues(new byte[Integer.BYTES]);
@@ -17,12 +18,12 @@ public final class StreamValues {
 
     private final byte[] packed;
 
-    /** @param packed from {@link #packed}; it must not change afterwards */
+    /** Wraps an array in the format of {@link #packed}. The array must not be modified afterwards. */
     public StreamValues(byte[] packed) {
         this.packed = packed;
     }
 
-    /** The caller must not change the array. */
+    /** Returns the backing array, which the caller must not modify. */
     public byte[] packed() {
         return packed;
     }
@@ -37,7 +38,7 @@ public final class StreamValues {
         return position < size() && id(position) == id ? value(position) : null;
     }
 
-    /** Returns a copy with these values, in place of those of their streams. */
+    /** Returns a copy with the given streams' values added or replaced. */
     public StreamValues with(SortedMap<Long, byte[]> changed) {
         if (changed.isEmpty()) {
             return this;

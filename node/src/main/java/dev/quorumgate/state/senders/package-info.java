@@ -1,4 +1,4 @@
-/** What the cluster remembers about the processes that export over OTLP, so that nothing counts twice. */
+/** Tracks the processes that export over OTLP, so that no value is counted twice. */
 @NullMarked
 package dev.quorumgate.state.senders;
 

@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Series in the order of a family, each as its labels and its value. The labels are a metric in canonical form without a value. For one thread. */
+/**
+ * A mutable list of series, sorted by labels as in a family. Each label set is encoded as a canonical metric without a
+ * value. Not thread-safe.
+ */
 final class SeriesList {
     static final Comparator<byte[]> ORDER = (a, b) -> Arrays.equals(a, b) ? 0 : at(a).compareLabels(at(b));
 
@@ -17,7 +20,7 @@ final class SeriesList {
     final List<byte[]> labels = new ArrayList<>();
     final List<SeriesValue> values = new ArrayList<>();
 
-    /** Of neighbours with equal labels, it takes the first. */
+    /** Returns a family's series. If adjacent series have equal labels, only the first is kept. */
     static SeriesList of(MetricFamily family, long renewedNanos) {
         SeriesList list = new SeriesList();
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
@@ -39,7 +42,7 @@ final class SeriesList {
         return MetricFamily.Builder.withValue(metric, NO_VALUE);
     }
 
-    /** Returns a cursor at the metric that these labels are. */
+    /** Returns a cursor positioned on an encoded label set. */
     static MetricCursor at(byte[] labels) {
         MetricCursor cursor = new MetricCursor(labels);
         cursor.nextMetric();
@@ -55,7 +58,7 @@ final class SeriesList {
         values.add(value);
     }
 
-    /** Returns the series of both lists. The other one has precedence. */
+    /** Returns the union of both lists. For equal labels, the value in {@code other} wins. */
     SeriesList overlaidWith(SeriesList other) {
         SeriesList both = new SeriesList();
         int own = 0;

@@ -17,16 +17,16 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The series of one family, each with the time of its last push. A change takes time in proportion to the series that it changes, however
- * many others there are. Immutable.
+ * The series of one family, each with the time of its last push. An update takes time proportional to the number of
+ * changed series, not to the family's size. Immutable.
  *
- * <p>A {@code work} parameter is given the size of the work before it is done, in steps of about a tenth of a microsecond. It may throw.
- * These sizes belong to the format of the log.
+ * <p>A {@code work} callback receives an operation's cost in advance, in work units of about 0.1 microseconds, and may
+ * throw to abort the operation. The costs are part of the log format.
  */
 public final class SeriesTree {
     public static final SeriesTree EMPTY = of(new SeriesList());
 
-    /** A change to more than one in this number of series is quicker in one pass over all of them. */
+    /** If an update affects at least one in this many series, a full scan is faster than individual lookups. */
     private static final int DENSE = 8;
 
     private static final int SEARCH_STEPS = 12;
@@ -53,13 +53,13 @@ public final class SeriesTree {
         return new SeriesTree(SortedTree.ofSorted(SeriesList.ORDER, list.labels, list.values), byteCount, hash);
     }
 
-    /** Returns the series of a family, all with the same time. */
+    /** Builds a tree from a family, giving every series the same renewal time. */
     public static SeriesTree of(MetricFamily family, long renewedNanos, LongConsumer work) {
         work.accept(stepsToPass(family.metricCount(), family.byteCount()));
         return of(SeriesList.of(family, renewedNanos));
     }
 
-    /** Returns stored series, which may be in any order. See {@link #byLabels}. */
+    /** Builds a tree from stored {@link #byLabels} entries, which may be in any order. */
     public static SeriesTree restored(List<Map.Entry<byte[], SeriesValue>> stored) {
         SeriesList list = new SeriesList();
         stored.stream()
@@ -68,7 +68,10 @@ public final class SeriesTree {
         return of(list);
     }
 
-    /** Returns the values by their labels, which are a metric in canonical form without a value. The caller must not change the arrays. */
+    /**
+     * Returns the values by label set, which is encoded as a canonical metric without a value. The caller must not
+     * modify the arrays.
+     */
     public SortedTree<byte[], SeriesValue> byLabels() {
         return byLabels;
     }
@@ -77,7 +80,7 @@ public final class SeriesTree {
         return byLabels.size();
     }
 
-    /** Returns the size of the series in canonical form. */
+    /** Returns the size of all series in their canonical encoding. */
     public long byteCount() {
         return byteCount;
     }
@@ -93,7 +96,7 @@ public final class SeriesTree {
                 metadata, () -> new Metrics(byLabels.iterator(), metadata.type()), size(), byteCount);
     }
 
-    /** Returns whether a series has the labels of the current metric of a cursor. */
+    /** Returns whether the tree contains a series with the labels of the cursor's current metric. */
     public boolean has(MetricCursor metric) {
         return byLabels.get(SeriesList.labelsOf(metric)) != null;
     }
@@ -115,7 +118,7 @@ public final class SeriesTree {
         return of(found);
     }
 
-    /** Returns the first series, until they reach one of these limits. */
+    /** Returns the leading series, up to and including the series that reaches the count or size limit. */
     public SeriesTree first(int countMax, long bytesMax) {
         SeriesList first = new SeriesList();
         long bytes = 0;
@@ -131,7 +134,7 @@ public final class SeriesTree {
         return this;
     }
 
-    /** Returns the series whose time passes the test. It looks at all of them. */
+    /** Returns the series whose renewal time satisfies the predicate. Scans the whole tree. */
     public SeriesTree withTime(LongPredicate isKept) {
         SeriesList kept = new SeriesList();
         byLabels.forEachEntry((labels, value) -> {
@@ -142,7 +145,7 @@ public final class SeriesTree {
         return of(kept);
     }
 
-    /** Returns the series that {@code before} lacks. That is quick if this tree was made from the other one. */
+    /** Returns the series that are not in {@code before}. Fast if this tree was derived from {@code before}. */
     public SeriesTree addedSince(SeriesTree before) {
         SeriesList added = new SeriesList();
         byLabels.visitDifferences(before.byLabels, (labels, old, now) -> {
@@ -153,7 +156,7 @@ public final class SeriesTree {
         return of(added);
     }
 
-    /** Returns a copy with these series, in place of those with their labels. */
+    /** Returns a copy with the given series added, replacing any series with the same labels. */
     public SeriesTree with(SeriesTree changed, LongConsumer work) {
         if (size() == 0) {
             return changed;
@@ -170,7 +173,10 @@ public final class SeriesTree {
         return next;
     }
 
-    /** Returns the same series with their times, and with the values of a family that has exactly these series. */
+    /**
+     * Returns a copy with the values from {@code family}, which must contain exactly the same series. Renewal times are
+     * unchanged.
+     */
     public SeriesTree withValuesOf(MetricFamily family) {
         SeriesList next = new SeriesList();
         MetricCursor metric = family.cursor();
@@ -190,7 +196,7 @@ public final class SeriesTree {
                 hash + hashOf(labels, value) - (old == null ? 0 : hashOf(labels, old)));
     }
 
-    /** Returns a copy without these series, which must be some of its own. */
+    /** Returns a copy without the given series, which must be a subset of this tree. */
     public SeriesTree without(SeriesTree own, LongConsumer work) {
         work.accept(stepsToSearch(own.size(), own.byteCount));
         SortedTree<byte[], SeriesValue> rest = byLabels;
@@ -208,7 +214,7 @@ public final class SeriesTree {
         return isDense(count) ? stepsToPass(size(), byteCount) + count : stepsToSearch(count, bytes);
     }
 
-    /** Returns the work to look up this number of series with this size. */
+    /** Returns the work units needed to look up {@code count} series with a total size of {@code bytes}. */
     public static long stepsToSearch(int count, long bytes) {
         return (long) SEARCH_STEPS * count + bytes / SEARCHED_BYTES_PER_STEP;
     }
@@ -227,7 +233,7 @@ public final class SeriesTree {
         return Hash64.mix(Hash64.mix(Hash64.of(labels), Hash64.of(value.fields())), value.renewedNanos());
     }
 
-    /** Joins the labels and the value of one series at a time. */
+    /** Iterates over the series, encoding each label set and value as one metric. */
     private static final class Metrics implements Iterator<byte[]> {
         private final Iterator<Leaf<byte[], SeriesValue>> leaves;
         private final MetricType type;

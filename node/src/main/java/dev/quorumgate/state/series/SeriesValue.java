@@ -7,23 +7,30 @@ public final class SeriesValue {
     private final byte[] fields;
     private final long renewedNanos;
 
-    /** @param fields those of the metric after its labels; the array must not change afterwards */
+    /**
+     * Creates a value.
+     *
+     * @param fields the encoded metric fields that follow the labels; must not be modified afterwards
+     */
     public SeriesValue(byte[] fields, long renewedNanos) {
         this.fields = fields;
         this.renewedNanos = renewedNanos;
     }
 
-    /** The caller must not change the array. */
+    /** Returns the encoded metric fields that follow the labels. The caller must not modify the array. */
     public byte[] fields() {
         return fields;
     }
 
-    /** Returns the reading of the expiry clock at the last push of the series; 0 if expiry was off. */
+    /** Returns the expiry clock's time at the last push of the series, or 0 if expiry was disabled. */
     public long renewedNanos() {
         return renewedNanos;
     }
 
-    /** An untyped family can get a type later. Its values are converted as they are read, because there may be millions. */
+    /**
+     * Returns the encoded fields, converted to the given type if they are untyped. When a family gains a type, its
+     * values are converted on read, because there may be millions.
+     */
     byte[] fieldsAs(MetricType type) {
         if (type == MetricType.UNTYPED || !type.isPlain() || fields[0] != MetricType.UNTYPED.valueTag()) {
             return fields;

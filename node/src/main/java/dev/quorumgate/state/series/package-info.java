@@ -1,4 +1,4 @@
-/** The series of a family that changes one series at a time, as totals do. */
+/** Data structures for families whose series are updated individually, such as totals. */
 @NullMarked
 package dev.quorumgate.state.series;
 

@@ -19,17 +19,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a view, with the state that they need.
+ * The rules in effect in a view, with the state needed to enforce them.
  *
- * @param version number of changes; 0 if the cluster never had rules
- * @param scheduledSince for each rule, when its schedule began to apply, in Unix nanoseconds; empty if no rule has a schedule
- * @param usage for each rule, in their order; zero for a rule without limits. Derived data, which is not part of the hash
+ * @param version the number of rule changes, or 0 if the cluster never had rules
+ * @param scheduledSince when each rule's schedule took effect, in Unix nanoseconds, or empty if no rule has a schedule
+ * @param usage the usage of each rule in order, or zero for a rule without limits. Derived data, excluded from the
+ *     state hash
  */
 public record ActiveRules(
         Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<Usage> usage) {
     static final ActiveRules NONE = new ActiveRules(Rules.NONE, 0, ExpiryClock.NOT_STARTED, List.of(), List.of());
 
-    /** The amounts that count against the limits of a rule. */
+    /** The number of groups and series that count against a rule's limits. */
     public record Usage(long groups, long series) {
         public Usage plus(Usage more) {
             return new Usage(groups + more.groups, series + more.series);
@@ -41,9 +42,9 @@ public record ActiveRules(
     }
 
     /**
-     * Returns the next version, whose usage is still to be counted.
+     * Returns the next version of the rules, with zero usage until the groups have been counted.
      *
-     * @param datesIntervals whether an interval counts as a schedule
+     * @param datesIntervals true to record start times for interval schedules as well as cron schedules
      */
     public ActiveRules replacedBy(Rules next, long timeNanos, boolean datesIntervals) {
         boolean startsExpiry =
@@ -56,7 +57,10 @@ public record ActiveRules(
                 noUsage(next));
     }
 
-    /** A schedule keeps its time. Otherwise frequent changes of other rules would hide a job that has never run. */
+    /**
+     * Returns when each new rule's schedule took effect. An unchanged schedule keeps its start time, so that frequent
+     * edits to other rules cannot hide a job that has never run.
+     */
     private List<Long> scheduledSince(Rules next, long timeNanos, boolean datesIntervals) {
         if (next.list().stream()
                 .noneMatch(rule -> rule.timing()
@@ -92,7 +96,10 @@ public record ActiveRules(
         return document.shortestExpiry().isPresent() ? clock.nowNanos() : 0;
     }
 
-    /** Returns whether a group is to lose its metrics now, or its push time if it has expired before. */
+    /**
+     * Returns whether a group's metrics are due to expire or, for an expired group, whether its push time is due for
+     * removal.
+     */
     public boolean isDue(Group group) {
         return isDue(group, SelectorMatcher.DIRECT);
     }
@@ -101,14 +108,17 @@ public record ActiveRules(
         long age = clock.ageNanos(group, document);
         if (!group.isExpired()
                 && age < document.shortestExpiry().orElse(Duration.ZERO).toNanos()) {
-            return false; // the usual case needs no match
+            return false; // the common case needs no selector matching
         }
         return document.expiryOf(group.key(), matching)
                 .filter(expiry -> age >= (group.isExpired() ? expiry.keepPushTime() : expiry.after()).toNanos())
                 .isPresent();
     }
 
-    /** Returns the time until {@link #isDue} if the group is not pushed; empty if it never expires. */
+    /**
+     * Returns the time until {@link #isDue(Group)} becomes true without another push, or empty if the group never
+     * expires.
+     */
     public Optional<Duration> untilDue(Group group) {
         return document.expiryOf(group.key())
                 .map(expiry -> (group.isExpired() ? expiry.keepPushTime() : expiry.after())
@@ -116,20 +126,26 @@ public record ActiveRules(
                 .map(left -> left.isNegative() ? Duration.ZERO : left);
     }
 
-    /** Returns the test whether a series of a family is due, by its own reading of the clock. */
+    /**
+     * Returns a predicate that takes the renewal time of a series in the family, and tests whether the series is due to
+     * expire.
+     */
     public LongPredicate isDue(GroupFamily family, Duration after) {
-        // The push may have come at the very end of the step after its reading.
+        // The push may have arrived up to one clock tick after its recorded time.
         long latestDue = clock.nowNanos() - ExpiryClock.stepNanos(document) - after.toNanos();
         long ofFamily = clock.readingOf(family);
         return renewedNanos -> Math.max(ofFamily, renewedNanos) <= latestDue;
     }
 
-    /** Returns the state after a change in the size of a group. */
+    /** Returns a copy whose usage reflects a change in a group's size. */
     public ActiveRules counting(GroupingKey key, Usage change, SelectorMatcher matching) {
         return document.hasLimits() ? with(counting(document.list(), usage, key, change, matching)) : this;
     }
 
-    /** Returns the usage after a change in the size of a group. It changes only for these rules, which are the first ones. */
+    /**
+     * Returns the usage after a change in a group's size. Only the usage of {@code rules} is updated, which must be a
+     * prefix of the document's rules.
+     */
     static List<Usage> counting(
             List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matching) {
         List<Usage> next = new ArrayList<>(usage);
@@ -141,7 +157,10 @@ public record ActiveRules(
         return next;
     }
 
-    /** Returns the refusal for the first number that has grown beyond its limit; null if there is none. */
+    /**
+     * Returns a refusal for the first group or series count that has grown beyond a rule's limit, or null if there is
+     * none.
+     */
     public @Nullable Refusal excess(ActiveRules before, LongSupplier seriesOfGroup) {
         for (int i = 0; i < usage.size(); i++) {
             StoreLimits limits = document.list().get(i).limits();
@@ -170,7 +189,7 @@ public record ActiveRules(
         return "rule " + (position + 1) + " " + document.list().get(position).selector();
     }
 
-    /** Returns the part of the rules in the state hash; 0 if there never were any. */
+    /** Returns the rules' contribution to the state hash, or 0 if the cluster never had rules. */
     public long hash() {
         long hash = Hash64.mix(Hash64.mix(Hash64.mix(document.hash(), version), clock.startNanos()), clock.nowNanos());
         for (long since : scheduledSince) {

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The outcomes of the latest batches of each node, while a rule adds pushes up. A node sends a batch again if it gets no answer. The leader
- * usually recognizes that from its memory, but not after a restart or a snapshot. Immutable. The limits belong to the format of the log.
+ * The outcomes of each node's most recent batches, kept to deduplicate retries while any rule aggregates pushes. A node
+ * retries a batch if it gets no response. The leader's in-memory cache usually detects the retry, but not after a
+ * restart or a snapshot. The limits are part of the log format. Immutable.
  */
 public final class AppliedBatches {
     static final AppliedBatches EMPTY = new AppliedBatches(SortedTree.empty(CodePointOrder.INSTANCE), 0);
@@ -25,17 +26,17 @@ public final class AppliedBatches {
     private static final int REASON_LENGTH_MAX = 200;
     private static final int REASONS_MAX = 4;
 
-    /** One batch of a proposer. */
+    /** The call ID of an applied batch, and the outcomes of its commands. */
     public record Call(long id, List<Outcome> outcomes) {}
 
     /**
-     * One run of a node.
+     * A node process that proposes batches. A restarted node is a new proposer.
      *
-     * @param sequence sequence number of its latest command
-     * @param calls those with the highest ids, in ascending order
+     * @param sequence the sequence number of the proposer's latest command
+     * @param calls the batches with the highest call IDs, in ascending order
      */
     public record Proposer(String id, long sequence, List<Call> calls) {
-        /** Leaves out the outcomes, whose texts depend on the version. */
+        /** Returns a hash that excludes the outcomes, because their messages differ between versions. */
         long hash() {
             long hash = Hash64.mix(Hash64.of(id), sequence);
             for (Call call : calls) {
@@ -57,7 +58,10 @@ public final class AppliedBatches {
         return proposers;
     }
 
-    /** Returns the outcomes for a batch that must not be applied now; empty if it is new. */
+    /**
+     * Returns the outcomes for a batch that was already applied or is too old to deduplicate, or empty if the batch is
+     * new.
+     */
     public Optional<List<Outcome>> outcomesOf(Batch.Origin origin) {
         List<Call> calls = callsOf(origin);
         for (Call call : calls) {
@@ -103,7 +107,10 @@ public final class AppliedBatches {
         return new AppliedBatches(proposers.without(oldest.id), hash - oldest.hash());
     }
 
-    /** A batch may have hundreds of long reasons, and they are rarely needed again. */
+    /**
+     * Truncates or drops the rejection reasons. A batch may have hundreds of long reasons, which are rarely needed
+     * again.
+     */
     private static List<Outcome> shortened(List<Outcome> outcomes) {
         List<Outcome> kept = new ArrayList<>(outcomes);
         int reasons = 0;

@@ -14,14 +14,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The work that commands have begun, and that did not fit into their log entries. {@link Command.Resume} continues it. It is part of the state, so
- * any leader can complete it. Immutable.
+ * The remaining work of commands that did not finish within one log entry. {@link Command.Resume} continues the work.
+ * The backlog is replicated, so any leader can complete it. Immutable.
  *
- * @param isKept whether an entry of {@link LogFormat#BOUNDED_WORK} was applied. From then on, the work of all entries is bounded
- * @param deletions in the order in which they began
- * @param rules a new rules document, while the usage of its limits is being counted
+ * @param isKept true once a {@link LogFormat#BOUNDED_WORK} entry has been applied, after which every entry's work is
+ *     bounded
+ * @param deletions the deletions in progress, oldest first
+ * @param rules the pending rules document, while groups are being counted against its limits
  * @param trashBytesGoal the size to which the trash still has to shrink
- * @param results of the latest commands that took several entries, for the nodes that wait for them
+ * @param results the results of the latest multi-entry commands, for the nodes that wait for them
  */
 public record Backlog(
         boolean isKept,
@@ -34,17 +35,18 @@ public record Backlog(
 
     public static final Backlog EMPTY = new Backlog(true, List.of(), Optional.empty(), OptionalLong.empty(), List.of());
 
-    /** This limit belongs to the format of the log, like the next one. */
+    /** The maximum number of deletions in progress. Part of the log format, as is {@code RESULTS_MAX}. */
     public static final int DELETIONS_MAX = 8;
 
     private static final int RESULTS_MAX = 16;
 
     /**
-     * A deletion by a selector, or a wipe. It spares the groups that were pushed after it began.
+     * A deletion by selector, or a wipe, that is in progress. Groups pushed after it started are not deleted.
      *
-     * @param permitted the groups that the client could delete when it began; one of these selectors must match
-     * @param seenSequence it also spares the groups that were created after this command, which the client has not seen
-     * @param next the lowest key that it has not looked at
+     * @param permitted the selectors for which the client had delete permission at the start; a group must match at
+     *     least one
+     * @param seenSequence the last sequence number that the client saw; groups created later are not deleted
+     * @param next the lowest key not yet visited
      */
     public record Deletion(
             GroupSelector selector, List<GroupSelector> permitted, long seenSequence, GroupingKey next, Result soFar) {
@@ -62,19 +64,22 @@ public record Backlog(
     }
 
     /**
-     * A change of the rules. The groups are counted for one rule after the other.
+     * A pending rules change, for which the groups are counted against one rule at a time.
      *
-     * @param id sequence number of the command
-     * @param usage for each rule, of the groups that were counted so far
-     * @param rule position of the rule that is being counted
-     * @param next the lowest key that was not counted for that rule
+     * @param id the command's sequence number
+     * @param usage each rule's usage by the groups counted so far
+     * @param rule the index of the rule being counted
+     * @param next the lowest key not yet counted for that rule
      */
     public record RuleChange(long id, Rules document, List<ActiveRules.Usage> usage, int rule, GroupingKey next) {
         public RuleChange {
             usage = List.copyOf(usage);
         }
 
-        /** Returns the state after a change in the size of a group. Rules that have not reached the group will see its new size. */
+        /**
+         * Returns a copy whose usage reflects a change in a group's size. Rules that have not counted the group yet
+         * will see its new size later.
+         */
         public RuleChange counting(GroupingKey key, ActiveRules.Usage change, SelectorMatcher matching) {
             int reached = key.compareTo(next) < 0 ? rule + 1 : rule;
             return new RuleChange(
@@ -91,10 +96,10 @@ public record Backlog(
     }
 
     /**
-     * The effect of a command.
+     * The result of a command that spans several log entries.
      *
-     * @param id its sequence number
-     * @param notRestorable the deleted groups for which the trash had no room
+     * @param id the command's sequence number
+     * @param notRestorable the number of deleted groups that did not fit into the trash
      */
     public record Result(long id, long deletedGroups, int notRestorable) {
         public Result plusOne(boolean isRestorable) {
@@ -120,7 +125,7 @@ public record Backlog(
         return deletions.isEmpty() && rules.isEmpty() && trashBytesGoal.isEmpty();
     }
 
-    /** Returns a command for the next step of each piece of work. */
+    /** Returns a resume command for each unfinished operation. */
     public List<Command.Resume> nextSteps() {
         List<Command.Resume> steps = new ArrayList<>();
         deletions.forEach(deletion -> steps.add(new Command.Resume(deletion.id())));
@@ -137,7 +142,7 @@ public record Backlog(
         return results.stream().filter(each -> each.id == id).findFirst();
     }
 
-    /** Adds a deletion, or replaces its earlier state. */
+    /** Returns a copy with the deletion added, or with its progress updated. */
     public Backlog with(Deletion deletion) {
         List<Deletion> next = new ArrayList<>(deletions);
         next.replaceAll(each -> each.id() == deletion.id() ? deletion : each);
@@ -155,7 +160,7 @@ public record Backlog(
         return new Backlog(isKept, deletions, rules, goal, results);
     }
 
-    /** Replaces a deletion or a change of the rules by its result. */
+    /** Returns a copy in which a finished deletion or rules change is replaced by its result. */
     public Backlog completed(Result result) {
         List<Result> latest = new ArrayList<>(results.subList(results.size() < RESULTS_MAX ? 0 : 1, results.size()));
         latest.add(result);
@@ -167,7 +172,7 @@ public record Backlog(
                 latest);
     }
 
-    /** Returns the part of the backlog in the state hash; 0 if it is not kept. */
+    /** Returns the backlog's contribution to the state hash, or 0 if the backlog is disabled. */
     public long hash() {
         if (!isKept) {
             return 0;

@@ -9,19 +9,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group in the {@link Trash}, or some series of a group.
+ * An entry in the {@link Trash}: a deleted group, or the series deleted from a group.
  *
- * @param deletion sequence number of the command that deleted it
- * @param deletedAtNanos Unix nanoseconds
+ * @param deletion the sequence number of the deleting command
+ * @param deletedAtNanos the deletion time in Unix nanoseconds
  */
 public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Remains remains) {
     private static final long GROUP_BYTES = 400;
     private static final long FAMILY_BYTES = 100;
 
-    /** For each series of a large family, beside its labels and value. */
+    /** The estimated overhead of each series in a large family, excluding its labels and value. */
     public static final long SERIES_BYTES = 60;
 
-    /** Where the runs of a group were. The store has these names. */
+    /**
+     * Where a group's runs were kept before the deletion: in a stored group, in the tombstone of an expired or deleted
+     * group, or nowhere. The constant names are persisted.
+     */
     public enum Place {
         STORED,
         EXPIRED,
@@ -30,9 +33,9 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
     }
 
     /**
-     * What an undo has to know besides the group, from format 9 on.
+     * The state besides the group that is needed to undo a deletion. Recorded since log format 9.
      *
-     * @param settingsOfJob those that format 8 has stored for the whole job
+     * @param settingsOfJob the job-wide settings stored by log format 8
      */
     public record Remains(
             Place place, Optional<RefusedGroups.Entry> refusal, Optional<JobRunCounters.Description> settingsOfJob) {
@@ -65,15 +68,15 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
         return group.key();
     }
 
-    /** Returns the same deletion with only these families left. */
+    /** Returns a copy that contains only the given families. */
     public DeletedGroup with(GroupFamilies left) {
         return new DeletedGroup(group.with(left), deletion, deletedAtNanos, remains);
     }
 
     /**
-     * Returns whether later pushes have replaced all that an undo would bring back.
+     * Returns whether later pushes have replaced everything that undoing the deletion would restore.
      *
-     * @param isSum whether the present group has totals
+     * @param isSum true if the current group holds totals
      */
     public boolean isReplacedBy(Group present, boolean isSum) {
         return present.wasPushed()
@@ -86,14 +89,17 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
                                 .allMatch(name -> present.families().get(name) != null));
     }
 
-    /** Returns whether the time in which the group can be restored is over. */
+    /** Returns whether the trash retention period has passed, so the group can no longer be restored. */
     public boolean isExpired(long nowNanos) {
         return nowNanos - deletedAtNanos > Trash.RETENTION.toNanos();
     }
 
-    /** Estimates the size in memory and on disk. That decides what is kept, so the estimate belongs to the format of the log. */
+    /**
+     * Estimates the size in memory and on disk. The estimate determines what the trash keeps, so it is part of the log
+     * format.
+     */
     public long bytes() {
-        // Not the length of the reason, whose text depends on the version.
+        // Use the maximum reason length, because the actual message differs between versions.
         long bytes = GROUP_BYTES
                 + remains.bytes()
                 + group.runs().bytes()
@@ -111,7 +117,7 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
         return bytes;
     }
 
-    /** Returns the part of this group in the state hash. */
+    /** Returns this entry's contribution to the state hash. */
     long hash() {
         long hash = Hash64.mix(Hash64.mix(group.hash(), deletion), deletedAtNanos);
         for (GroupFamily held : families()) {

@@ -9,14 +9,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Counts the work of one log entry, and limits it. A step takes up to a tenth of a microsecond. The count decides which commands are applied, so
- * it belongs to the format of the log. Entries before {@link LogFormat#BOUNDED_WORK} are only counted. For one thread.
+ * Measures and limits the work of applying one log entry, in <em>work units</em> of up to 0.1 microseconds. The count
+ * determines which commands are applied, so it is part of the log format. Entries older than
+ * {@link LogFormat#BOUNDED_WORK} are measured but not limited. Not thread-safe.
  *
- * <p>A command that begins while the entry has done little may use {@link #COMMAND_STEPS} and its {@link WorkAllowance}, and is refused if it needs more.
- * After that, the entry admits only light commands, so that small pushes pass a queue of expensive ones. The others are deferred to a later entry.
+ * <p>A command that starts within the entry's first {@link #SLICE_STEPS} may use {@link #COMMAND_STEPS} plus its
+ * {@link WorkAllowance}, and is rejected if it needs more. Later commands get a reduced limit, and are deferred to a
+ * later entry if they exceed it. Small pushes can therefore overtake a queue of expensive ones.
  */
 public final class EntryWorkMeter {
-    /** The work after which an entry admits only light commands, and after which a command for many groups pauses. */
+    /**
+     * The work units after which an entry admits only cheap commands, and after which a command for many groups pauses.
+     */
     public static final long SLICE_STEPS = 200_000;
 
     public static final long COMMAND_STEPS = 700_000;
@@ -24,7 +28,10 @@ public final class EntryWorkMeter {
     private static final long LIGHT_COMMAND_STEPS = 5_000;
     private static final long LIGHT_COMMANDS_STEPS = 150_000;
 
-    /** Bytes that are copied, hashed or compared in one step. Work is counted in bytes, so that small amounts add up. */
+    /**
+     * The number of bytes copied, hashed or compared per work unit. Work is tracked in bytes, so that fractions of a
+     * unit accumulate.
+     */
     public static final long STEP_BYTES = 64;
 
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
@@ -34,7 +41,7 @@ public final class EntryWorkMeter {
     private long total;
     private long totalOfLightCommands;
 
-    // These belong to the current command.
+    // State of the current command.
     private boolean isLight;
     private long spent;
     private long excused;
@@ -43,7 +50,7 @@ public final class EntryWorkMeter {
     private boolean hasSeveralGroups;
     private final long[] spentByKind = new long[Kind.values().length];
 
-    /** The purpose of some work. A refusal names it. */
+    /** A category of work, used to explain why a command was rejected as too expensive. */
     public enum Kind {
         GROUPS,
         RULES,
@@ -51,13 +58,13 @@ public final class EntryWorkMeter {
         TOTALS,
         SENDERS;
 
-        @SuppressWarnings("EnumOrdinal") // an EnumMap would box a number for each piece of work
+        @SuppressWarnings("EnumOrdinal") // an EnumMap would box a number on every update
         private int position() {
             return ordinal();
         }
     }
 
-    /** The command needs more work than it may use. Its effects must be taken back. */
+    /** Thrown when a command exceeds its work limit. The command's effects must be rolled back. */
     public static final class ExceededException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -78,12 +85,16 @@ public final class EntryWorkMeter {
         this.allowance = allowance;
     }
 
-    /** Returns the work of the entry so far. */
+    /** Returns the work units that the log entry has used so far. */
     public long steps() {
         return total / STEP_BYTES;
     }
 
-    /** Begins a command that stores this number of groups together. For any other command, the number is 1. */
+    /**
+     * Starts metering a command.
+     *
+     * @param pushes the number of groups that the command stores together, or 1 for any other command
+     */
     public void beginCommand(int pushes) {
         if (isLight) {
             totalOfLightCommands += spent;
@@ -103,20 +114,26 @@ public final class EntryWorkMeter {
         allow(allowance.perFurtherGroup() * (pushes - 1));
     }
 
-    /** Returns whether the command has only the limit of a light one. If it exceeds that, it is deferred instead of refused. */
+    /**
+     * Returns whether the command started late in its entry, and so has a reduced work limit. Exceeding that limit
+     * defers the command instead of rejecting it.
+     */
     public boolean isLight() {
         return isLight;
     }
 
-    /** Returns whether a command for many groups has used this number of steps, and has to pause. */
+    /**
+     * Returns whether the current command has used the given number of work units, and should pause. Always false if
+     * the entry's work is unbounded.
+     */
     public boolean hasUsed(long steps) {
         return isBounded && spent >= steps * STEP_BYTES;
     }
 
     /**
-     * Raises the limit of the command for a family that it brings, so that the limit on its size usually remains the one that matters.
+     * Raises the command's work limit for a pushed family, so that a push normally reaches its size limit first.
      *
-     * @param isAdded whether the family is added to a total, for which each value is decoded
+     * @param isAdded true if the family is added to a total, which requires decoding every value
      */
     public void allowFor(MetricFamily family, boolean isAdded) {
         allow(allowance.stepsFor(family, isAdded));
@@ -128,19 +145,25 @@ public final class EntryWorkMeter {
         }
     }
 
-    /** Gives the next group of the command the whole limit, so that its result does not depend on the groups before it. */
+    /**
+     * Exempts the work so far from the command's limit, so that the next group's result does not depend on earlier
+     * groups.
+     */
     public void excuseEarlierWork() {
         excused = isLight ? 0 : spent;
     }
 
-    /** Continues a command that is all or nothing with a further group. All work so far counts, because the client can send fewer groups. */
+    /**
+     * Starts the next group of an atomic command. All work so far counts against the limit, because the client can send
+     * fewer groups.
+     */
     public void beginFurtherGroup() {
         excused = 0;
         spend(0, 0);
     }
 
     /**
-     * Adds these steps, and those for this number of bytes.
+     * Charges the current command for the given work units, plus the cost of processing {@code bytes}.
      *
      * @throws ExceededException if the command exceeds its limit
      */
@@ -148,7 +171,7 @@ public final class EntryWorkMeter {
         long more = steps * STEP_BYTES + bytes;
         spentByKind[kind.position()] += more;
         if (spent + more - excused > limit + Math.min(spentByKind[Kind.RULES.position()], allowedForRules)) {
-            // This is before the work is done, so it is not counted.
+            // Callers charge before doing the work, so the rejected amount is not counted.
             throw new ExceededException(hasSeveralGroups ? largestKind() : kind);
         }
         spent += more;
@@ -159,7 +182,10 @@ public final class EntryWorkMeter {
         spend(Kind.GROUPS, steps, bytes);
     }
 
-    /** Like {@link #spend}, for work that is no reason to refuse a command. Another limit bounds it, such as that on the size of a group. */
+    /**
+     * Charges work that may defer a command but never rejects it. Another limit, such as the group size limit, must
+     * bound this work.
+     */
     public void spendExcused(Kind kind, long steps, long bytes) {
         excused += isLight ? 0 : steps * STEP_BYTES + bytes;
         spend(kind, steps, bytes);

@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clock by which groups expire. It starts at the time of the log entry that turns expiry on. From then on, only {@link Command.Expire} advances
- * it, by the time in which the leader has accepted pushes. So outages, old backups and jumps of a wall clock do not age any group.
+ * The logical clock that drives expiry. It starts at the timestamp of the log entry that enables expiry. Afterwards
+ * only {@link Command.Expire} advances it, by the time during which the leader accepted pushes. Outages, old backups
+ * and wall clock jumps therefore do not age any group.
  */
 public record ExpiryClock(long startNanos, long nowNanos) {
     static final ExpiryClock NOT_STARTED = new ExpiryClock(0, 0);
@@ -16,14 +17,14 @@ public record ExpiryClock(long startNanos, long nowNanos) {
     private static final long STEP_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long STEP_MAX = TimeUnit.SECONDS.toNanos(20);
 
-    /** Returns the most that one command may advance the clock. This belongs to the format of the log. */
+    /** Returns the maximum time by which one command may advance the clock. Part of the log format. */
     public static long stepNanos(Rules rules) {
         return Math.max(
                 STEP_MIN,
                 Math.min(STEP_MAX, rules.shortestExpiry().orElse(Duration.ZERO).toNanos() / 10));
     }
 
-    /** Starts after all earlier readings, which the groups may still have. */
+    /** Returns a clock that starts after all earlier clock values, because groups may still hold those values. */
     ExpiryClock restarted(long timeNanos) {
         long start = Math.max(timeNanos, nowNanos + 1);
         return new ExpiryClock(start, start);
@@ -34,8 +35,8 @@ public record ExpiryClock(long startNanos, long nowNanos) {
     }
 
     /**
-     * Returns the reading from which the series of a family age, unless they have a later one. A family without a valid reading counts from the start of
-     * the clock, or from its push if an entry of format 6 has stored it since.
+     * Returns the clock time from which a family's series age, unless they were renewed later. A family without a valid
+     * renewal time ages from the clock's start, or from its push if a format 6 entry stored it later.
      */
     public long readingOf(GroupFamily family) {
         if (family.renewedNanos() >= startNanos) {
@@ -44,10 +45,10 @@ public record ExpiryClock(long startNanos, long nowNanos) {
         return family.tree() != null ? startNanos : Math.max(startNanos, Math.min(nowNanos, family.pushedAtNanos()));
     }
 
-    /** Returns the time for which a group has certainly been in its state. */
+    /** Returns a lower bound for the time since the group was last renewed or expired. */
     long ageNanos(Group group, Rules rules) {
         if (group.renewedNanos()
-                >= startNanos) { // The push may have come at the very end of the step after that reading.
+                >= startNanos) { // The push may have arrived up to one tick later.
             return nowNanos - group.renewedNanos() - stepNanos(rules);
         }
         if (group.isExpired()

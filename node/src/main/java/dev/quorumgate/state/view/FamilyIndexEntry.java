@@ -14,19 +14,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One family name across all groups: its metadata, and the keys of the groups that have it. Immutable.
+ * The name index entry for one metric family: its metadata, and the keys of the groups that contain it. Immutable.
  *
- * <p>All groups have a name with the same type, or some of them without a stated type, unless there were unchecked pushes. Then
- * the type that came first is exposed, and the others are withheld until it is gone.
+ * <p>All groups use the same type for the name, although some may leave it untyped. Pushes without the consistency
+ * check can add conflicting types. The earliest type is then exposed, and the others are <em>withheld</em> from scrapes
+ * until it is removed.
  */
 public final class FamilyIndexEntry {
     /**
-     * The groups that have the name with one type.
+     * The groups that contain the family with one particular type.
      *
-     * @param since sequence number of the command that introduced the type
-     * @param byKey for each of these groups, the number of other groups that have had one of its series for longer. A family with such
-     *     duplicates is withheld, which happens only after unchecked pushes. The tree is empty only while a store is being loaded
-     * @param withDuplicates number of these groups that have such duplicates
+     * @param since the sequence number of the command that introduced the type
+     * @param byKey for each group, the number of other groups that stored one of its series earlier. A family with
+     *     duplicates is withheld from scrapes, which happens only after unchecked pushes. Empty only while the store is
+     *     loading
+     * @param withDuplicates the number of groups that have duplicates
      */
     public record Holders(MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int withDuplicates) {
         public static Holders none(MetricType type, long since) {
@@ -77,7 +79,7 @@ public final class FamilyIndexEntry {
         return new FamilyIndexEntry(name, Optional.empty(), Optional.empty(), List.of(), 0, 0, null);
     }
 
-    /** Creates a stored name, to which its groups are added later. */
+    /** Recreates an entry from storage. The groups are added afterwards. */
     public static FamilyIndexEntry restored(
             String name, Optional<String> help, Optional<String> unit, List<Holders> holders) {
         return new FamilyIndexEntry(name, help, unit, List.copyOf(holders), 0, 0, null);
@@ -87,24 +89,24 @@ public final class FamilyIndexEntry {
         return name;
     }
 
-    /** Returns the HELP text to expose: that of the latest push, by log order, that had one. */
+    /** Returns the HELP text to expose, which comes from the latest push in log order that had HELP text. */
     public Optional<String> help() {
         return help;
     }
 
-    /** Returns the unit to expose, selected like the HELP text. */
+    /** Returns the unit to expose, which comes from the latest push that had a unit. */
     public Optional<String> unit() {
         return unit;
     }
 
-    /** Returns the groups by type, in the order in which the types came. Never empty in a view. */
+    /** Returns the groups by metric type, oldest type first. Never empty in a view. */
     public List<Holders> holders() {
         return holders;
     }
 
     /**
-     * Returns the groups whose families are exposed, all with {@link #type}. Never empty in a view. Untyped families and those of
-     * one other plain type are exposed together, unless two of them have a common series.
+     * Returns the groups whose families are exposed, all as {@link #type}. Never empty in a view. Untyped families are
+     * exposed together with either counters or gauges, unless they share a series.
      */
     public List<Holders> exposed() {
         return isOneMetric() ? holders : holders.subList(0, 1);
@@ -115,7 +117,7 @@ public final class FamilyIndexEntry {
                 || (holders.size() == 2 && twins == 0 && holders.get(0).type.fits(holders.get(1).type));
     }
 
-    /** Returns the type to expose: the stated one, if there is any. */
+    /** Returns the metric type to expose, preferring a declared type to untyped. */
     public MetricType type() {
         MetricType first = holders.get(0).type;
         return first == MetricType.UNTYPED && holders.size() > 1 && isOneMetric() ? holders.get(1).type : first;
@@ -127,13 +129,17 @@ public final class FamilyIndexEntry {
     }
 
     /**
-     * Returns whether this exposes less than {@code before} did, because two types contradict each other or have a common series.
+     * Returns whether types that {@code before} exposed together no longer are, because two types conflict or share a
+     * series.
      */
     public boolean isTornApartSince(FamilyIndexEntry before) {
         return !isOneMetric() && before.holders.size() > 1 && before.isOneMetric();
     }
 
-    /** Returns a copy with this number of additional pairs of groups that have a common series with different types that fit. */
+    /**
+     * Returns a copy with an adjusted count of the group pairs that share a series under different but compatible
+     * types.
+     */
     public FamilyIndexEntry withTwins(int more) {
         return more == 0
                 ? this
@@ -146,14 +152,16 @@ public final class FamilyIndexEntry {
     }
 
     /**
-     * Returns whether the whole name is not exposed, because an earlier name exposes a line with the same name ({@code x_count}
-     * and a histogram {@code x}). Only after unchecked pushes.
+     * Returns whether the whole family is omitted from scrapes because a sample name collides with an earlier family,
+     * as {@code x_count} does with a histogram {@code x}. Happens only after unchecked pushes.
      */
     public boolean isWithheld() {
         return earlierCollisions > 0;
     }
 
-    /** Returns how many groups have the name without being exposed. Only after unchecked pushes. */
+    /**
+     * Returns the number of groups in which this family is omitted from scrapes. Nonzero only after unchecked pushes.
+     */
     public long withheldCount() {
         long withheld = 0;
         for (Holders each : holders) {
@@ -166,7 +174,7 @@ public final class FamilyIndexEntry {
         return holders.isEmpty();
     }
 
-    /** Returns whether two groups have the same series, with one type or with types that fit. */
+    /** Returns whether two groups contain the same series, with equal or compatible types. */
     public boolean hasDuplicateSeries() {
         for (Holders each : holders) {
             if (each.withDuplicates > 0) {
@@ -176,7 +184,10 @@ public final class FamilyIndexEntry {
         return twins > 0;
     }
 
-    /** Returns whether any count of duplicates differs from 0. In format 7, one could become negative. This looks at each group. */
+    /**
+     * Returns whether any duplicate count is nonzero, including the negative counts that log format 7 could produce.
+     * Scans all groups.
+     */
     public boolean hasCountedDuplicates() {
         for (Holders each : holders) {
             for (Leaf<GroupingKey, Integer> leaf : each.byKey) {
@@ -190,7 +201,7 @@ public final class FamilyIndexEntry {
         return twins != 0;
     }
 
-    /** Returns a copy with the same types, to which the groups are added again. */
+    /** Returns a copy with the same types but no groups, for rebuilding the entry. */
     public FamilyIndexEntry withoutGroups() {
         return restored(
                         name,
@@ -202,7 +213,7 @@ public final class FamilyIndexEntry {
                 .withEarlierCollisions(earlierCollisions);
     }
 
-    /** Returns the number of other groups that have had a series of this group for longer. */
+    /** Returns the number of other groups that stored one of this group's series earlier. */
     public int earlierDuplicates(GroupingKey key) {
         for (Holders each : holders) {
             Integer duplicates = each.withDuplicates == 0 ? null : each.byKey.get(key);
@@ -213,21 +224,25 @@ public final class FamilyIndexEntry {
         return 0;
     }
 
-    /** Returns the groups that have the name with {@code type}; an empty tree if there are none. */
+    /** Returns the groups that contain the family with the given type, or an empty tree. */
     public SortedTree<GroupingKey, Integer> holdersOf(MetricType type) {
         int position = positionOf(type);
         return position < 0 ? SortedTree.empty(Comparator.naturalOrder()) : holders.get(position).byKey;
     }
 
-    /** Returns an instance of equal metadata that others use already, if there is one. */
+    /**
+     * Returns the cached metadata instance if it equals {@code pushed}, so that groups share one object, and otherwise
+     * {@code pushed}.
+     */
     public FamilyMetadata shared(FamilyMetadata pushed) {
         return recentMetadata != null && recentMetadata.equals(pushed) ? recentMetadata : pushed;
     }
 
     /**
-     * Returns a copy in which the group has the name, with this number of earlier duplicates. If it had the name before, the type must be the same.
+     * Returns a copy with the group added, or with its duplicate count updated. A group that is already indexed must
+     * keep its type.
      *
-     * @param sequence becomes {@link Holders#since} if the type is new
+     * @param sequence the command's sequence number, which becomes {@link Holders#since} if the type is new
      */
     public FamilyIndexEntry with(GroupingKey key, FamilyMetadata metadata, int duplicates, long sequence) {
         List<Holders> next = new ArrayList<>(holders);
@@ -240,7 +255,7 @@ public final class FamilyIndexEntry {
         return new FamilyIndexEntry(name, help, unit, List.copyOf(next), twins, earlierCollisions, metadata);
     }
 
-    /** Returns a copy without the entry of {@code key} with {@code type}. */
+    /** Returns a copy with the group removed from the groups of the given type. */
     public FamilyIndexEntry without(GroupingKey key, MetricType type) {
         List<Holders> next = new ArrayList<>(holders);
         int position = positionOf(type);
@@ -260,7 +275,10 @@ public final class FamilyIndexEntry {
         return new FamilyIndexEntry(name, newHelp, newUnit, holders, twins, earlierCollisions, pushed);
     }
 
-    /** Returns whether the name is exposed, has only the pushed type, and keeps its HELP text and unit after the push. */
+    /**
+     * Returns whether the family is exposed with only the pushed type, and the push would not change its HELP text or
+     * unit.
+     */
     public boolean isExposedAs(FamilyMetadata pushed) {
         return holders.size() == 1
                 && holders.get(0).type == pushed.type()
@@ -281,12 +299,12 @@ public final class FamilyIndexEntry {
         return new FamilyIndexEntry(name, help, unit, holders, twins, count, recentMetadata);
     }
 
-    /** Returns whether both have been exposed with the same type since the same command. */
+    /** Returns whether both entries expose the same type, introduced by the same command. */
     public boolean isExposedLike(FamilyIndexEntry other) {
         return !isEmpty() && !other.isEmpty() && type() == other.type() && exposedSince() == other.exposedSince();
     }
 
-    /** Returns whether the stored record of the name differs, apart from its families. */
+    /** Returns whether the two entries differ in their persisted fields, which do not include the groups. */
     public boolean differsInRecord(FamilyIndexEntry other) {
         if (!help.equals(other.help) || !unit.equals(other.unit) || holders.size() != other.holders.size()) {
             return true;
@@ -300,12 +318,12 @@ public final class FamilyIndexEntry {
         return false;
     }
 
-    /** Returns the number of characters that {@link #hash} reads. */
+    /** Returns the total length of the name, HELP text and unit, which {@link #hash} reads. */
     public long textLength() {
         return (long) name.length() + help.orElse("").length() + unit.orElse("").length();
     }
 
-    /** Returns the part of the name in the state hash; the families have parts of their own. */
+    /** Returns this entry's contribution to the state hash. The groups' families are hashed separately. */
     public long hash() {
         long hash = Hash64.mix(Hash64.mix(Hash64.of(name), help), unit);
         for (Holders each : holders) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The families of a large group. A push of a few of them costs little, however many others there are. */
+/**
+ * Stores a large group's families in a sorted tree, so that pushing a few families is cheap regardless of the group's
+ * size.
+ */
 final class FamilyTree extends GroupFamilies {
     static final FamilyTree EMPTY = new FamilyTree(SortedTree.empty(CodePointOrder.INSTANCE));
 

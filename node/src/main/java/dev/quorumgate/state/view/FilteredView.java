@@ -7,8 +7,8 @@ import dev.quorumgate.state.command.TimeFamilies;
 import java.util.function.Predicate;
 
 /**
- * Creates a view with only some of the groups. It shares the index of names with the whole view, because a copy for each request would take
- * a tenth of the heap.
+ * Creates views that contain a subset of the groups. They share the full view's name index, because a copy per request
+ * would take a tenth of the heap.
  */
 final class FilteredView {
     private FilteredView() {}

@@ -19,18 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group: its times and its families.
+ * A stored group: the metric families, timestamps and runs of one grouping key.
  *
- * @param since sequence number of the command that created the group
- * @param pushSequence sequence number of the last push or restore; 0 if there was none since {@link LogFormat#BOUNDED_WORK}
- * @param pushTimeNanos time of the last successful push in Unix nanoseconds; 0 for never
- * @param failure time and reason of the last failed push
+ * @param since the sequence number of the command that created the group
+ * @param pushSequence the sequence number of the last push or restore, or 0 if there was none since
+ *     {@link LogFormat#BOUNDED_WORK}
+ * @param pushTimeNanos the time of the last successful push in Unix nanoseconds, or 0 for never
+ * @param failure the time and reason of the last failed push
  * @param sources the hosts that last replaced the group
- * @param families the pushed families, without those of {@link TimeFamilies}
- * @param renewedNanos reading of the {@link ExpiryClock} at the last push, restore or expiry; 0 if expiry was off
- * @param isExpired whether the metrics have expired, and only the times are left
- * @param hasExports whether it has totals of OTLP exports, which no rule has to ask for
- * @param isRenamed whether its key has lost the label {@code instance=""}; pushes with the former key still reach it
+ * @param families the pushed families, excluding the {@link TimeFamilies}
+ * @param renewedNanos the {@link ExpiryClock} time of the last push, restore or expiry, or 0 if expiry was disabled
+ * @param isExpired true if the metrics have expired, and only the timestamps remain
+ * @param hasExports true if the group holds totals from OTLP exports, which are aggregated without a rule
+ * @param isRenamed true if {@code instance=""} was removed from the key; pushes to the former key still reach the group
  */
 public record Group(
         GroupingKey key,
@@ -47,11 +48,11 @@ public record Group(
         RunHistory runs,
         RunIntervals pace) {
     /**
-     * The last refused push.
+     * A group's last refused push.
      *
-     * @param timeNanos Unix nanoseconds; 0 for never
-     * @param reason the text for the client, cut at {@link #REASON_LENGTH_MAX} characters
-     * @param source address of the client
+     * @param timeNanos the time in Unix nanoseconds, or 0 for never
+     * @param reason the error message for the client, truncated to {@link #REASON_LENGTH_MAX} characters
+     * @param source the client's address
      */
     public record Failure(long timeNanos, String reason, String source) {
         public static final int REASON_LENGTH_MAX = 2000;
@@ -91,7 +92,7 @@ public record Group(
         return TimeFamilies.reserves(name) ? new GroupFamily(metrics(name), since, 0, 0) : families.get(name);
     }
 
-    /** Returns the metrics of a family that the group must have. */
+    /** Returns the metrics of the named family, which must exist in this group. */
     public MetricFamily metrics(String name) {
         if (name.equals(TimeFamilies.PUSH_TIME.name())) {
             return TimeFamilies.pushTime(key, pushTimeNanos);
@@ -103,8 +104,8 @@ public record Group(
     }
 
     /**
-     * Returns a number that changes when the metrics of this family change, and is quicker to get than they are. It may also change with other
-     * families. The group must have the family.
+     * Returns a fingerprint that changes whenever the named family's metrics change, and is cheaper than reading them.
+     * It may also change with other families. The family must exist in this group.
      */
     public long fingerprint(String name) {
         if (name.equals(TimeFamilies.PUSH_TIME.name())) {
@@ -113,7 +114,10 @@ public record Group(
         return name.equals(TimeFamilies.FAILURE_TIME.name()) ? failure.timeNanos : families.fingerprint(name);
     }
 
-    /** Returns whether the group has the result of a push. Otherwise it only records a failure or an expired push. */
+    /**
+     * Returns whether the group holds a successful, unexpired push, rather than only a record of a failed or expired
+     * push.
+     */
     public boolean wasPushed() {
         return !isExpired && (pushTimeNanos != 0 || families.size() > 0);
     }
@@ -127,17 +131,23 @@ public record Group(
                 : Math.max(last, pings.get(pings.size() - 1).timeNanos());
     }
 
-    /** Returns whether a gone group is still expected to run. The settings of a whole job do not expect each group that has deleted itself. */
+    /**
+     * Returns whether this group tombstone is still expected to run. Job-wide settings alone do not make a group that
+     * deleted itself expected.
+     */
     public boolean isCheck() {
         return isExpired || runs.stated().isPresent();
     }
 
-    /** Returns the pace, also after a single run. */
+    /** Returns the run intervals, deriving them from the last run time if none are stored, as after a single run. */
     public RunIntervals paceSoFar() {
         return pace.isEmpty() && lastRunNanos() != 0 ? RunIntervals.of(lastRunNanos()) : pace;
     }
 
-    /** Returns when its latest metric was pushed, in Unix nanoseconds; 0 if it has none. Unlike the push time, that ignores pings. */
+    /**
+     * Returns when a metric was last pushed, in Unix nanoseconds, or 0 if the group has no pushed metrics. Unlike the
+     * push time, this ignores pings.
+     */
     public long metricsPushNanos() {
         return familyNames().stream().allMatch(RunFamilies::has)
                 ? 0
@@ -148,7 +158,10 @@ public record Group(
                         .orElse(0);
     }
 
-    /** Returns when the oldest run began that its pings still show, or else the time of its last push. */
+    /**
+     * Returns the start time of the oldest run in the ping history or, without pings, the time of the last push
+     * attempt.
+     */
     public long firstRunNanos() {
         return Stream.concat(
                         runs.pings().ended().stream().map(Run::beginNanos),
@@ -157,7 +170,10 @@ public record Group(
                 .orElse(Math.max(pushTimeNanos, failure.timeNanos));
     }
 
-    /** Returns whether the values of this group are totals, because of a rule or of exports. Not for the state machine, which counts its work. */
+    /**
+     * Returns whether the group's values are totals, because of a rule or OTLP exports. The state machine must not call
+     * this method, because its rule matching is not metered.
+     */
     public boolean isSum(Rules rules) {
         return hasExports || rules.aggregationOf(key).isPresent();
     }
@@ -175,7 +191,7 @@ public record Group(
         return new Builder(this);
     }
 
-    /** A copy of a group, of which some parts are changed. */
+    /** Builds a modified copy of a group. */
     public static final class Builder {
         private GroupingKey key;
         private long since;
@@ -223,7 +239,7 @@ public record Group(
             return this;
         }
 
-        /** Records a push, which ends an expiry. */
+        /** Records a push, and clears the expired flag. */
         public Builder pushed(long sequence, long timeNanos) {
             pushSequence = sequence;
             pushTimeNanos = timeNanos;
@@ -231,7 +247,7 @@ public record Group(
             return this;
         }
 
-        /** Removes the metrics, and keeps the times. */
+        /** Marks the group as expired, which removes its metrics but keeps its timestamps. */
         public Builder expired() {
             families = GroupFamilies.none();
             isExpired = true;
@@ -293,9 +309,8 @@ public record Group(
     }
 
     /**
-     * Returns the part of this group in the state hash; its families have parts of their own. The reason of the failure is not
-     * included, because a later version may have other texts, and neither are the sources, which an earlier version does not
-     * store.
+     * Returns this group's contribution to the state hash; families are hashed separately. Excludes the failure reason,
+     * which later versions may reword, and the recent pushers, which an earlier version does not store.
      */
     public long hash() {
         long hash = Hash64.mix(Hash64.mix(key.hash64(), since), pushTimeNanos);

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pushed families of one group, sorted by name. Immutable. A usual group has them in one array, and a large one in a tree. Only memory
- * and speed depend on that.
+ * The pushed families of one group, sorted by name. A typical group packs them into one array, and a large group uses a
+ * tree. The representation affects only memory use and speed. Immutable.
  */
 public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
     GroupFamilies() {}
@@ -18,7 +18,7 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
         return PackedFamilies.EMPTY;
     }
 
-    /** Returns these families, which must have unique names and be sorted by them. */
+    /** Creates an instance from families that are sorted by name and have unique names. */
     public static GroupFamilies of(List<GroupFamily> sorted) {
         return none().with(sorted, List.of());
     }
@@ -32,22 +32,27 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
     /** Returns the family with this name; null if there is none. */
     public abstract @Nullable GroupFamily get(String name);
 
-    /** Like {@link #get}, for readers of many groups that need only the metrics. */
+    /**
+     * Returns the named family's metrics, or null if absent. Cheaper than {@link #get} for callers that read many
+     * groups.
+     */
     abstract @Nullable MetricFamily metrics(String name);
 
     /** Returns a copy without the names in {@code removed}, and with the families in {@code written}, which are sorted. */
     public abstract GroupFamilies with(List<GroupFamily> written, List<String> removed);
 
-    /** See {@link Group#fingerprint}. */
+    /** Returns a value that changes whenever the named family's metrics change. See {@link Group#fingerprint}. */
     abstract long fingerprint(String name);
 
-    /** Returns the number of metrics. */
     public abstract long seriesCount();
 
-    /** Returns the size of the metrics in canonical form. */
+    /** Returns the size of all metrics in their canonical encoding. */
     public abstract long metricBytes();
 
-    /** Returns the most that reading all families copies, in the bytes of {@link EntryWorkMeter}. It does not depend on the layout, which nodes choose freely. */
+    /**
+     * Returns an upper bound on the bytes copied to read all families, for the {@link EntryWorkMeter}. The result is
+     * independent of the representation, which may differ between nodes.
+     */
     public final long workToUnpack() {
         long bytes = size() > PackedFamilies.FAMILIES_MAX ? 0 : metricBytes();
         return bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes;
@@ -72,8 +77,8 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
     }
 
     /**
-     * Calls {@code visitor} with each family that is not as it was in {@code before}, and perhaps with some that are unchanged. The families that
-     * exist now come in the order of their names.
+     * Calls {@code visitor} for each family that differs from {@code before}, and possibly for some unchanged families.
+     * Families that still exist are visited in name order.
      */
     public void visitDifferences(GroupFamilies before, SortedTree.Differing<String, GroupFamily> visitor) {
         List<GroupFamily> all = all();

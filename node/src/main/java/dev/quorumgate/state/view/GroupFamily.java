@@ -10,11 +10,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A metric family of one group. Immutable. Its series are in one array, as they were pushed, or in a {@link SeriesTree} if they have changed
- * one at a time. The hash depends on that form.
+ * A metric family stored in one group. The series are kept in one array as pushed, or in a {@link SeriesTree} once they
+ * are updated individually. The hash depends on the representation. Immutable.
  */
 public final class GroupFamily {
-    /** Series of up to this size return to one array, which needs much less memory. This belongs to the format of the log. */
+    /**
+     * The size up to which a series tree is converted back to an array, which needs much less memory. Part of the log
+     * format.
+     */
     private static final int SMALL_BYTES_MAX = 2048;
 
     private static final byte[] IN_TREE = {};
@@ -67,9 +70,9 @@ public final class GroupFamily {
     }
 
     /**
-     * Returns the same family in one array if it is small. Its series then share the latest of their times.
+     * Returns the family as a single array if it is small. All series then share the latest renewal time.
      *
-     * @param keepsTimes whether each series must keep its own time
+     * @param keepsTimes true if each series must keep its own renewal time
      */
     public GroupFamily compact(boolean keepsTimes) {
         if (tree == null || (metricCount > 1 && (keepsTimes || byteCount() > SMALL_BYTES_MAX))) {
@@ -92,17 +95,22 @@ public final class GroupFamily {
         return metadata;
     }
 
-    /** Returns the series; null if they are in one array. */
+    /** Returns the series tree, or null if the series are stored in an array. */
     public @Nullable SeriesTree tree() {
         return tree;
     }
 
-    /** Returns the array of the series; it is empty if they are in a tree. The caller must not change it. */
+    /**
+     * Returns the encoded series, or an empty array if they are stored in a tree. The caller must not modify the array.
+     */
     byte[] metrics() {
         return metrics;
     }
 
-    /** See {@link SeriesFinder#landmarksOf}. The caller must not change the array. */
+    /**
+     * Returns the sparse index of series offsets built by {@link SeriesFinder#landmarksOf}. The caller must not modify
+     * the array.
+     */
     int[] landmarks() {
         return landmarks;
     }
@@ -111,12 +119,12 @@ public final class GroupFamily {
         return metricCount;
     }
 
-    /** Returns the size of the metrics in canonical form. */
+    /** Returns the size of the metrics in their canonical encoding. */
     public long byteCount() {
         return tree == null ? metrics.length : tree.byteCount();
     }
 
-    /** Returns the sequence number of the command since which the group has the family with this type. */
+    /** Returns the sequence number of the command that added the family to the group with its current type. */
     public long heldSince() {
         return heldSince;
     }
@@ -126,12 +134,12 @@ public final class GroupFamily {
         return pushedAtNanos;
     }
 
-    /** Returns the reading of the {@link ExpiryClock} at which all series were last pushed or restored; 0 if that is unknown. */
+    /** Returns the {@link ExpiryClock} time at which all series were last pushed or restored, or 0 if unknown. */
     public long renewedNanos() {
         return renewedNanos;
     }
 
-    /** Returns the same values with another instance of equal metadata, and with another {@link #heldSince}. */
+    /** Returns a copy with a shared instance of equal metadata, and with the given {@link #heldSince}. */
     public GroupFamily with(FamilyMetadata shared, long since) {
         return new GroupFamily(this, shared, since, renewedNanos);
     }
@@ -140,12 +148,12 @@ public final class GroupFamily {
         return new GroupFamily(this, metadata, heldSince, nanos);
     }
 
-    /** Returns the same family with other series. */
+    /** Returns a copy with the series replaced. */
     public GroupFamily with(SeriesTree series) {
         return new GroupFamily(metadata, series, heldSince, pushedAtNanos, renewedNanos);
     }
 
-    /** Returns whether both have the same type, form and series, whatever their values are. */
+    /** Returns whether both families have the same type, representation and label sets, ignoring values. */
     public boolean hasSeriesOf(GroupFamily other) {
         if (metadata.type() != other.metadata.type() || metricCount != other.metricCount) {
             return false;
@@ -155,12 +163,15 @@ public final class GroupFamily {
                 : other.tree != null && other.tree.addedSince(tree).size() == 0;
     }
 
-    /** See {@link Group#fingerprint}. The metrics lack the name, and values may move from one family of a group to another. */
+    /**
+     * Returns the family's {@link Group#fingerprint}. Includes the metadata, because the encoded metrics lack the name,
+     * and values may move between a group's families.
+     */
     long fingerprint() {
         return Hash64.mix(Hash64.mix(metadata.hash64(), metricsHash), pushedAtNanos);
     }
 
-    /** Returns the part of this family in the state hash. */
+    /** Returns this family's contribution to the state hash. */
     public long hash(GroupingKey key) {
         long hash = Hash64.mix(Hash64.mix(key.hash64(), metadata.hash64()), metricsHash);
         hash = Hash64.mix(Hash64.mix(hash, heldSince), pushedAtNanos);

@@ -9,10 +9,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runs and settings of groups that have expired, or were deleted by their paths. Expiry is no success, so a failed run must outlast its group, and so must the later runs
- * that make up for it. The limits belong to the format of the log. Immutable.
+ * Keeps the runs and settings of groups that expired or were deleted by URL path. Expiry does not resolve a failure, so
+ * a failed run must outlive its group, as must the later runs that resolve it. The limits are part of the log format.
+ * Immutable.
  *
- * @param byWorth the next one to drop first
+ * @param byWorth the tombstones in eviction order
  */
 public record GroupTombstones(
         SortedTree<GroupingKey, Group> byKey, SortedTree<Group, Boolean> byWorth, long bytes, long hash) {
@@ -40,12 +41,14 @@ public record GroupTombstones(
                 : byKey.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job));
     }
 
-    /** Returns a part for readers. */
+    /**
+     * Returns a copy with only the matching keys, for reading only: the eviction order, size and hash are not updated.
+     */
     GroupTombstones filter(Predicate<GroupingKey> isKept) {
         return new GroupTombstones(byKey.filter(isKept), byWorth, bytes, hash);
     }
 
-    /** Adds a stored group. */
+    /** Returns a copy with the group added as is, such as a tombstone loaded from storage. */
     public GroupTombstones with(Group group) {
         GroupTombstones rest = without(group.key());
         return new GroupTombstones(
@@ -67,7 +70,10 @@ public record GroupTombstones(
         return group.key().encoded().length <= KEY_BYTES_MAX;
     }
 
-    /** Adds a group without its metrics, unless its key is too long. */
+    /**
+     * Returns a copy with a tombstone that holds the group's runs but not its metrics. Adds nothing if the key is too
+     * long.
+     */
     public GroupTombstones withRunsOf(Group group) {
         return !fits(group)
                 ? this
@@ -79,7 +85,10 @@ public record GroupTombstones(
                         .build());
     }
 
-    /** Returns the group that has to make room; null if there is enough. Only failures and settings may exceed the room that the heap has. */
+    /**
+     * Returns the next tombstone to evict, or null if the table is within its limit. Only tombstones with settings, or
+     * with failed or unfinished runs, may exceed the heap budget.
+     */
     public @Nullable Group excess(long roomBytes) {
         Group least = byWorth.firstKey();
         boolean isValuable = least == null

@@ -9,7 +9,10 @@ import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Senders;
 
-/** The past of a view: when jobs have pushed, which groups were imported, deleted or refused, and which pushes and exports were added up. Scrapes do not depend on it. Immutable. */
+/**
+ * A view's records of past activity: when jobs pushed, which groups were imported, deleted or rejected, and which
+ * pushes and exports were already aggregated. Does not affect scrapes. Immutable.
+ */
 public final class History {
     public static final History EMPTY = new History(
             SortedTree.empty(CodePointOrder.INSTANCE),
@@ -57,7 +60,10 @@ public final class History {
         this.gone = gone;
     }
 
-    /** Returns the pushes by job. A job is forgotten when it has no groups any more, not even in the trash, and no schedule names it. */
+    /**
+     * Returns each job's push history. A job is removed once it has no groups, even in the trash, and no schedule names
+     * it.
+     */
     public SortedTree<String, PushHistory> jobs() {
         return jobs;
     }
@@ -94,17 +100,20 @@ public final class History {
         return gone;
     }
 
-    /** Returns the quota that the tables take now. */
+    /** Returns the quota currently used by the trash, the senders and the idempotency keys. */
     public TableQuota usedQuota() {
         return new TableQuota(trash.bytes(), senders.bytes(), keys.byId().size());
     }
 
-    /** Returns whether there are no jobs and no deleted groups. The other parts exist only in later formats. */
+    /**
+     * Returns whether there are no push histories and no deleted groups. The other tables are ignored, because they
+     * exist only in later log formats.
+     */
     public boolean isEmpty() {
         return jobs.isEmpty() && trash.byKey().isEmpty();
     }
 
-    /** Returns the part of the history in the state hash; 0 if it is empty. */
+    /** Returns the history's contribution to the state hash, or 0 if it is empty. */
     public long hash() {
         return jobsHash
                 + trash.hash()

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
-/** The idempotency keys of the latest pushes that were added up. Immutable. Both limits belong to the format of the log. */
+/**
+ * The idempotency keys of recently aggregated pushes, used to deduplicate client retries. Both limits are part of the
+ * log format. Immutable.
+ */
 public final class IdempotencyKeys {
     public static final Duration RETENTION = Duration.ofDays(1);
     public static final int KEYS_MAX = 200_000;
@@ -18,7 +21,7 @@ public final class IdempotencyKeys {
     public static final IdempotencyKeys EMPTY = new IdempotencyKeys(
             SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.comparingLong(Use::sequence)), 0);
 
-    /** The accepted request with a key. {@code fingerprint} is a hash of its metrics. */
+    /** An accepted request that carried an idempotency key. {@code fingerprint} is a hash of its metrics. */
     public record Use(UUID id, long fingerprint, long sequence, long timeNanos) {
         public boolean isExpired(long nowNanos) {
             return nowNanos - timeNanos > RETENTION.toNanos();
@@ -40,7 +43,10 @@ public final class IdempotencyKeys {
         this.hash = hash;
     }
 
-    /** A key belongs to the groups of its request, so a client may use the id of its run for each group that it pushes. */
+    /**
+     * Derives an ID from an idempotency key and the request's grouping keys, so that a client may use one run ID as the
+     * key for every group it pushes.
+     */
     public static UUID idOf(UUID key, List<Command.Push> pushes) {
         long high = key.getMostSignificantBits();
         for (Command.Push push : pushes) {
@@ -63,7 +69,7 @@ public final class IdempotencyKeys {
         return byId;
     }
 
-    /** Returns for how long a retry is recognized. At a high rate of pushes, that is less than a day. */
+    /** Returns how long retries are deduplicated, which is less than a day at high push rates. */
     public Duration window(long nowNanos, long room) {
         Use oldest = oldestFirst.firstKey();
         return oldest == null || byId.size() < Math.min(KEYS_MAX, room)
@@ -71,7 +77,7 @@ public final class IdempotencyKeys {
                 : Duration.ofNanos(nowNanos - oldest.timeNanos);
     }
 
-    /** Adds a use, in place of an expired one with its id. */
+    /** Returns a copy with the request added, replacing any expired request with the same ID. */
     public IdempotencyKeys with(Use use) {
         Use old = byId.get(use.id);
         IdempotencyKeys rest = old == null ? this : without(old);
@@ -79,7 +85,10 @@ public final class IdempotencyKeys {
                 rest.byId.with(use.id, use), rest.oldestFirst.with(use, true), rest.hash + use.hash());
     }
 
-    /** Returns whether the oldest key is beyond one of the limits, or beyond this number of keys. */
+    /**
+     * Returns whether the oldest key must be evicted, because it has expired or the table exceeds {@link #KEYS_MAX} or
+     * the given capacity.
+     */
     public boolean hasExcess(long nowNanos, long room) {
         Use oldest = oldestFirst.firstKey();
         return oldest != null && (byId.size() > Math.min(KEYS_MAX, room) || oldest.isExpired(nowNanos));

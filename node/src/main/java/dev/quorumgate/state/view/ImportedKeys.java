@@ -5,8 +5,8 @@ import dev.quorumgate.metrics.model.Hash64;
 import java.util.Comparator;
 
 /**
- * The groups that an import has ever offered. The {@link Trash} forgets a deletion after a day, but an import may be repeated much later.
- * Only imports add to it, about 60 bytes for each group. Immutable.
+ * Tracks every group that has appeared in an import, because an import may be repeated long after the {@link Trash} has
+ * purged the group's deletion. Only imports add entries, at about 60 bytes per group. Immutable.
  */
 public final class ImportedKeys {
     static final ImportedKeys EMPTY = new ImportedKeys(SortedTree.empty(Comparator.naturalOrder()), 0);
@@ -14,13 +14,14 @@ public final class ImportedKeys {
     /**
      * The last deletion and the last import of one group.
      *
-     * @param deletedAtNanos the time of its last deletion here, in Unix nanoseconds; 0 for never
-     * @param sequence that of the last import that stored it, or {@link #ADDED}; 0 if there was none
+     * @param deletedAtNanos when the group was last deleted from this cluster, in Unix nanoseconds, or 0 for never
+     * @param sequence the sequence number of the last import that stored the group, {@link #ADDED}, or 0 if no import
+     *     stored it
      */
     public record Entry(long deletedAtNanos, long sequence) {
         public static final Entry NONE = new Entry(0, 0);
 
-        /** The import was added to totals. */
+        /** The {@code sequence} value that marks an import whose values were added to totals. */
         public static final long ADDED = -1;
 
         long hash(long keyHash) {

@@ -11,18 +11,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The distinct sets of label names that grouping keys use, with the number of groups of each. In practice, there are few.
- * Immutable.
+ * The distinct sets of label names that grouping keys use, with a group count for each set. In practice there are few
+ * sets. Immutable.
  */
 public final class LabelNameSets {
-    /** Orders lists of names by the first names that differ. */
+    /** Orders lists of label names lexicographically. */
     static final Comparator<List<String>> BY_NAMES = LabelNameSets::compare;
 
     static final LabelNameSets EMPTY = new LabelNameSets(SortedTree.empty(BY_NAMES), MixedLabelJobs.NONE);
 
     private static final long VISIT_STEPS = 15;
 
-    /** Comparisons until a list of names is found among many. */
+    /** The assumed number of comparisons per tree lookup, for work metering. */
     private static final long COMPARISONS = 20;
 
     private final SortedTree<List<String>, Integer> groupCounts;
@@ -33,14 +33,14 @@ public final class LabelNameSets {
         this.mixedJobs = mixedJobs;
     }
 
-    /** Returns the sets after a key was added to {@code others}. */
+    /** Returns a copy that counts a newly added key. {@code others} holds all other groups. */
     public LabelNameSets with(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         List<String> names = key.names();
         Integer count = groupCounts.get(names);
         return new LabelNameSets(groupCounts.with(names, count == null ? 1 : count + 1), mixedJobs.with(key, others));
     }
 
-    /** Returns the sets after a key was removed, which left {@code others}. */
+    /** Returns a copy that no longer counts a removed key. {@code others} holds the remaining groups. */
     public LabelNameSets without(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         List<String> names = key.names();
         Integer count = groupCounts.get(names);
@@ -52,17 +52,17 @@ public final class LabelNameSets {
                 mixedJobs.without(key, others));
     }
 
-    /** Returns whether the groups of a job use several sets. */
+    /** Returns whether a job's groups use more than one set of label names. */
     public boolean areMixedIn(String job) {
         return mixedJobs.has(job);
     }
 
-    /** Returns whether no group uses another set of label names than {@code names}. */
+    /** Returns whether every grouping key has exactly the given label names. */
     public boolean hasOnly(List<String> names) {
         return groupCounts.isEmpty() || (groupCounts.size() == 1 && names.equals(groupCounts.firstKey()));
     }
 
-    /** A set of label names, with their positions in a list of labels. */
+    /** A subset of a series' label names, represented by their positions in the label list. */
     public static final class Contained {
         private final int[] positions;
 
@@ -70,12 +70,11 @@ public final class LabelNameSets {
             this.positions = positions;
         }
 
-        /** Returns the number of names. */
         public int size() {
             return positions.length;
         }
 
-        /** Returns whether one of the names is at a marked position. */
+        /** Returns whether {@code isMarked} is true at the position of any label in this subset. */
         public boolean hasAnyOf(boolean[] isMarked) {
             for (int position : positions) {
                 if (isMarked[position]) {
@@ -86,9 +85,10 @@ public final class LabelNameSets {
         }
 
         /**
-         * Returns the key of the group with these label names in which a series can be.
+         * Returns the grouping key formed from this subset of a series' labels, which identifies a group that could
+         * contain the series.
          *
-         * @param labels labels of the series, with all names that were searched
+         * @param labels the series' labels, with the same names as in the subset search
          */
         public GroupingKey keyFrom(List<Label> labels) {
             List<Label> chosen = new ArrayList<>(positions.length);
@@ -100,11 +100,11 @@ public final class LabelNameSets {
     }
 
     /**
-     * Returns the sets other than {@code except} whose names all occur in {@code names}, or only some of them if the work exceeds
-     * the limit. The search looks at the contained sets, and at few others for each of them: it skips all sets that begin with
-     * names that do not occur. So many unusual keys do not make each push expensive.
+     * Returns the label name sets that are subsets of {@code names}, other than {@code except}. The result is
+     * incomplete if the budget runs out. The search skips all sets whose prefix contains a missing name, so it visits
+     * few sets per result, and many unusual keys do not slow down every push.
      *
-     * @param names sorted, without duplicates
+     * @param names sorted, distinct label names
      */
     List<Contained> containedIn(List<String> names, List<String> except, WorkBudget effort) {
         List<Contained> contained = new ArrayList<>();
@@ -129,10 +129,10 @@ public final class LabelNameSets {
     }
 
     /**
-     * Finds the names of {@code set} one after the other.
+     * Looks up each name of {@code set} in {@code names}, stopping at the first missing name.
      *
-     * @param positions receives the position of each name, and for the first missing one, the position of the next name after it
-     * @return the number of names that were found before one was missing
+     * @param positions receives each name's position, or the insertion point for the missing name
+     * @return the number of names found
      */
     private static int find(List<String> set, List<String> names, int[] positions) {
         int from = 0;
@@ -149,8 +149,8 @@ public final class LabelNameSets {
     }
 
     /**
-     * Returns where the next set can be: the first names that were found remain, and the last of them that can moves on to the
-     * next name.
+     * Returns a lower bound for the next possible subset, or null if there is none. Keeps the longest usable prefix of
+     * the matched names, and advances the name after it.
      */
     private static @Nullable List<String> next(List<String> set, int found, List<String> names, int[] positions) {
         if (positions[found] < names.size()) {

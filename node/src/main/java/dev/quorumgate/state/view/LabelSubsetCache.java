@@ -5,12 +5,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Remembers the results of {@link LabelNameSets#containedIn} while the sets stay the same. The families of a push mostly have the same label names. */
+/**
+ * Caches the results of {@link LabelNameSets#containedIn} until the label name sets change. Most families in a push
+ * have the same label names.
+ */
 public final class LabelSubsetCache {
     private final Supplier<LabelNameSets> current;
     private final Map<List<String>, List<LabelNameSets.Contained>> byNames = new TreeMap<>(LabelNameSets.BY_NAMES);
 
-    // The results are valid for these.
+    // The inputs for which the cached results are valid.
     private LabelNameSets sets = LabelNameSets.EMPTY;
     private List<String> except = List.of();
 
@@ -20,7 +23,9 @@ public final class LabelSubsetCache {
         this.current = current;
     }
 
-    /** See {@link LabelNameSets#containedIn}. */
+    /**
+     * Returns the result of {@link LabelNameSets#containedIn}, and caches it if the search completes within the budget.
+     */
     public List<LabelNameSets.Contained> of(List<String> names, List<String> ownNames, WorkBudget trial) {
         forgetUnless(ownNames);
         List<LabelNameSets.Contained> known = byNames.get(names);
@@ -36,12 +41,15 @@ public final class LabelSubsetCache {
         return found;
     }
 
-    /** Returns the work that has given no result. A trial with at least this limit doubles it, so few trials fail. */
+    /**
+     * Returns the work units spent on searches that exceeded their budget. Giving the next search at least this budget
+     * doubles the total on each failure, so few searches fail.
+     */
     public long stepsOfFailedTrials() {
         return stepsOfFailedTrials;
     }
 
-    /** Forgets the results unless they are for the current sets and for a group with these label names. */
+    /** Clears the cache if the label name sets or the pushed group's label names have changed. */
     private void forgetUnless(List<String> ownNames) {
         if (current.get() != sets || !ownNames.equals(except)) {
             sets = current.get();

@@ -5,14 +5,20 @@ import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.state.runs.Run;
 import java.util.Optional;
 
-/** Reads the gauge that a rule names as {@code last_success}. An expired group has its value in its runs. */
+/**
+ * Reads the gauge that a rule names as {@code last_success}. An expired group keeps the gauge's value in its run
+ * history.
+ */
 public final class LastSuccess {
-    /** A higher Unix time is in milliseconds. */
+    /** The largest timestamp read as Unix seconds. Larger values are read as milliseconds. */
     private static final double SECONDS_MAX = 1e11;
 
     private LastSuccess() {}
 
-    /** Returns the earliest time in the gauge in Unix seconds, or 0 if it has none; empty if the group was not pushed. */
+    /**
+     * Returns the earliest timestamp among the gauge's series in Unix seconds, 0 if there is no valid timestamp, or
+     * empty if the group was not pushed.
+     */
     public static Optional<Long> of(Group group, String name) {
         GroupFamily held = group.families().get(name);
         Optional<Long> kept = group.runs().pushes().stream()
@@ -34,7 +40,9 @@ public final class LastSuccess {
         return Optional.of(seconds > 0 && seconds <= SECONDS_MAX ? (long) seconds : 0);
     }
 
-    /** Returns a group that is about to expire, with the value in its runs. */
+    /**
+     * Returns a copy of an expiring group with the gauge's value saved in its run history, unless the last push failed.
+     */
     public static Group kept(Group group, String name) {
         return of(group, name)
                 .filter(any -> !group.isExpired() && group.runs().problem().isEmpty())

@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Matches selectors for one log entry, and counts the work. It remembers the results of patterns, because many groups have the same values. It
- * begins empty for each entry, so all nodes count alike. For one thread.
+ * Matches selectors while one log entry is applied, and meters the work. Pattern results are cached, because many
+ * groups share label values. The cache starts empty for each entry, so all nodes count the same work. Not thread-safe.
  */
 public final class MeteredSelectorMatcher implements SelectorMatcher {
-    /** Instructions of a pattern that run in one step of {@link EntryWorkMeter}, for one character. */
+    /** The number of pattern instructions per input character that cost one {@link EntryWorkMeter} work unit. */
     private static final long INSTRUCTIONS_PER_STEP = 8;
 
     private static final long LABEL_BYTES = 8;

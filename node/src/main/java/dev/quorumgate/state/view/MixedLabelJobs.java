@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs whose grouping keys do not all have the same label names. Only groups of such a job can have the same series. Other jobs take no memory
- * here, because it counts the neighbouring keys of a job that differ in their names. Immutable.
+ * The jobs whose grouping keys use more than one set of label names. Only in these jobs can two groups contain the same
+ * series. The class counts each job's adjacent keys whose label names differ, so other jobs take no memory. Immutable.
  */
 final class MixedLabelJobs {
     static final MixedLabelJobs NONE = new MixedLabelJobs(SortedTree.empty(CodePointOrder.INSTANCE));
@@ -23,12 +23,12 @@ final class MixedLabelJobs {
         return differingNeighbours.get(job) != null;
     }
 
-    /** Returns the jobs after a key was added to {@code others}. */
+    /** Returns a copy that accounts for a newly added key. {@code others} holds all other groups. */
     MixedLabelJobs with(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         return changed(key.job(), addedBy(key, others));
     }
 
-    /** Returns the jobs after a key was removed, which left {@code others}. */
+    /** Returns a copy that accounts for a removed key. {@code others} holds the remaining groups. */
     MixedLabelJobs without(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         return changed(key.job(), -addedBy(key, others));
     }

@@ -18,21 +18,24 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The families of a usual group, in one array. The garbage collector copies each object that a push leaves behind, so objects for each family
- * would make pushes slow once there are many groups. A family is unpacked whenever it is read.
+ * Packs the families of a typical group into one array, and unpacks a family on each read. The garbage collector copies
+ * every object that survives a push, so per-family objects would slow down pushes when there are many groups.
  *
- * <p>The array has a header for each family, and then their metrics. Families often begin with the same bytes, the grouping labels. So each one
- * leaves out the prefix that it has in common with the first family. This layout is never written to disk.
+ * <p>The array holds one header per family, followed by the metrics. Families often start with the same grouping
+ * labels, so each omits the prefix that it shares with the first family. This layout is never written to disk.
  */
 public final class PackedFamilies extends GroupFamilies {
     static final PackedFamilies EMPTY = new PackedFamilies(new FamilyMetadata[0], new byte[0], null, 0);
 
-    /** These limits keep a push of a single family cheap, which copies all others. Positions then fit into two bytes. */
+    /**
+     * The maximum number of packed families. Together with the size limit, it keeps offsets within two bytes, and
+     * bounds the cost of pushing one family, which copies all others.
+     */
     static final int FAMILIES_MAX = 64;
 
     public static final int METRIC_BYTES_MAX = 16 << 10;
 
-    // The fields of a header.
+    // Header field offsets.
     private static final int HELD_SINCE = 0;
     private static final int PUSHED_AT = HELD_SINCE + Long.BYTES;
     private static final int METRIC_COUNT = PUSHED_AT + Long.BYTES;
@@ -40,18 +43,18 @@ public final class PackedFamilies extends GroupFamilies {
     private static final int END = PREFIX_LENGTH + Character.BYTES;
     private static final int HEADER_BYTES = END + Character.BYTES;
 
-    // These read without the garbage of a buffer for each family.
+    // VarHandles avoid allocating a buffer for each family read.
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Never changes a result. */
+    /** A cache for sharing equal metadata arrays between groups. Affects only performance. */
     private static final AtomicReferenceArray<WeakReference<FamilyMetadata[]>> recent =
             new AtomicReferenceArray<>(1024);
 
     private final FamilyMetadata[] metadata;
     private final byte[] packed;
 
-    /** For each family; null if all are 0, as they are without expiry. */
+    /** The renewal time of each family, or null if all are 0, as when expiry is disabled. */
     private final long @Nullable [] renewedNanos;
 
     private final long fingerprint;
@@ -142,7 +145,7 @@ public final class PackedFamilies extends GroupFamilies {
     }
 
     private int positionOf(String name) {
-        int hash = name.hashCode(); // the names of a group often differ only at their ends
+        int hash = name.hashCode(); // a group's family names often share long prefixes
         for (int i = 0; i < metadata.length; i++) {
             if (metadata[i].name().hashCode() == hash && metadata[i].name().equals(name)) {
                 return i;
@@ -199,7 +202,10 @@ public final class PackedFamilies extends GroupFamilies {
                 Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), renewed, hash);
     }
 
-    /** Returns an equal array that other groups use already, if one is known. A scrape then has one cache miss less for each family. */
+    /**
+     * Returns a cached equal array if available, so that groups share one instance. Sharing saves a scrape one CPU
+     * cache miss per family.
+     */
     private static FamilyMetadata[] shared(FamilyMetadata[] described) {
         int slot = Math.floorMod(Arrays.hashCode(described), recent.length());
         WeakReference<FamilyMetadata[]> reference = recent.get(slot);

@@ -7,7 +7,10 @@ import dev.quorumgate.state.runs.RunHistory;
 import java.util.List;
 import java.util.Optional;
 
-/** Values that are part of no view. With them, a reader treats a group that is not stored like one that is. */
+/**
+ * Creates placeholder groups and push histories that belong to no view, so that queries can treat a missing group like
+ * a stored group.
+ */
 public final class Placeholders {
     private Placeholders() {}
 
@@ -17,12 +20,15 @@ public final class Placeholders {
                 .build();
     }
 
-    /** Returns a group that only a schedule names. A time of 0 means that it has never run. */
+    /**
+     * Returns a placeholder for a group that a schedule expects but that is not stored. {@code lastRunNanos} is 0 if
+     * the group has never run.
+     */
     public static Group awaited(GroupingKey key, long lastRunNanos) {
         return Group.empty(key, 0).toBuilder().pushed(0, lastRunNanos).build();
     }
 
-    /** Returns the history of these ascending times, in Unix seconds; empty if there are none. */
+    /** Builds a push history from ascending times in Unix seconds, or returns empty if the list is empty. */
     public static Optional<PushHistory> history(List<Long> times) {
         PushHistory history = null;
         for (long time : times) {

@@ -4,14 +4,14 @@ import dev.quorumgate.common.text.Utf16;
 import java.util.Optional;
 
 /**
- * The hosts that last replaced a group (PUT), to find two that overwrite each other. A push from the host before the last one is
- * a return and adds two; a push from the same host subtracts one. So a job that moves to another host, even there and back, is
- * not suspicious, but A, B, A, B and A, A, B, B, A, A are.
+ * Tracks the last two hosts that replaced a group with PUT, to detect hosts that overwrite each other. A push from the
+ * previous host adds two to a score, and another push from the same host subtracts one. A job that moves to another
+ * host and back is therefore not flagged, but the sequences A, B, A, B and A, A, B, B, A, A are.
  *
- * <p>This is only a hint, and not part of the state hash, because an earlier version does not store it.
+ * <p>The result is only a hint. It is excluded from the state hash, because an earlier version does not store it.
  *
- * @param last the host of the latest push; empty before the first one
- * @param before the other host that pushed before that; empty for none
+ * @param last the host of the latest push, or empty before the first push
+ * @param before the previous different host, or empty if there is none
  */
 public record RecentPushers(String last, String before, int returns) {
     public static final RecentPushers NONE = new RecentPushers("", "", 0);
@@ -21,7 +21,7 @@ public record RecentPushers(String last, String before, int returns) {
     private static final int MAX = 4;
     private static final int HOST_LENGTH_MAX = 100;
 
-    /** Returns the value after another push; the same instance if nothing changes. */
+    /** Returns the state after a push from the given address, or this instance if nothing changes. */
     public RecentPushers with(String source) {
         String host = host(source);
         if (host.isEmpty() || (host.equals(last) && returns == 0)) {
@@ -35,12 +35,12 @@ public record RecentPushers(String last, String before, int returns) {
                 : new RecentPushers(host, last, 0);
     }
 
-    /** Returns the other host, if both have replaced the group in turn several times. */
+    /** Returns the previous host, if it and the latest host have repeatedly overwritten each other. */
     public Optional<String> otherHost() {
         return returns >= SUSPICIOUS ? Optional.of(before) : Optional.empty();
     }
 
-    /** Removes the port, because the same host uses many. */
+    /** Returns the address without its port, because one host uses many ports. */
     private static String host(String source) {
         int port = source.lastIndexOf(':');
         String host = port < 0 ? source : source.substring(0, port);

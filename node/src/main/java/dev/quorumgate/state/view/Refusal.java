@@ -3,10 +3,14 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Outcome;
 
-/** Why a push is refused. {@code reason} is the text for the client. */
+/** The cause of a refused push. {@code reason} is the error message for the client. */
 public record Refusal(Outcome.Cause cause, String reason) {
 
-    /** Returns the outcome of a command whose push at this position is refused. Other commands have the position 0. */
+    /**
+     * Converts this refusal to a command outcome.
+     *
+     * @param position the index of the refused push within its command, or 0 for other commands
+     */
     public Outcome.Rejected ofPushAt(int position) {
         return new Outcome.Rejected(cause, reason, position);
     }
@@ -16,7 +20,10 @@ public record Refusal(Outcome.Cause cause, String reason) {
                 e.isTooLarge() ? Outcome.Cause.TOO_LARGE : Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
     }
 
-    /** Returns the refusal for too much work. A light command is not refused, but deferred as a whole, so its exception is thrown again. */
+    /**
+     * Returns the refusal for an exceeded work limit. Rethrows the exception if the command had a reduced limit, so
+     * that the whole command is deferred instead.
+     */
     public static Refusal because(EntryWorkMeter.ExceededException exceeded, EntryWorkMeter work) {
         if (work.isLight()) {
             throw exceeded;

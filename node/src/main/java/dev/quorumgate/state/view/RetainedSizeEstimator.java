@@ -3,19 +3,22 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.state.series.SeriesTree;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the memory that an old view keeps. It shares everything else with later views. */
+/** Estimates the memory that only an old view retains, excluding the data it shares with a newer view. */
 public final class RetainedSizeEstimator {
-    /** The estimated size of the objects of a group. */
+    /** The estimated object overhead of a group. */
     private static final int GROUP_BYTES = 150;
 
-    /** The same for a series in a tree. */
+    /** The estimated object overhead of a series in a tree. */
     private static final int SERIES_BYTES = 60;
 
     private long sum;
 
     private RetainedSizeEstimator() {}
 
-    /** Returns the size of the groups and families that were replaced or deleted, and that the trash does not keep anyway. The time depends on their number. */
+    /**
+     * Returns the size of the groups and families replaced or deleted between two views, excluding data that the trash
+     * retains. Takes time proportional to the number of changes.
+     */
     public static long between(StateView old, StateView newer) {
         RetainedSizeEstimator replaced = new RetainedSizeEstimator();
         newer.byKey().visitDifferences(old.byKey(), (key, before, after) -> {

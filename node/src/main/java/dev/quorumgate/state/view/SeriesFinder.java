@@ -5,11 +5,14 @@ import dev.quorumgate.state.series.SeriesTree;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up series in one family, in ascending order. In a large family it skips most of the others. For one thread. */
+/**
+ * Looks up series in one family, in ascending label order. In a large family, a sparse index skips most other series.
+ * Not thread-safe.
+ */
 public final class SeriesFinder {
     private static final int[] NO_LANDMARKS = {};
 
-    /** A smaller family is read from its beginning. */
+    /** The size up to which a family has no sparse index, and is scanned from the start. */
     private static final int UNMARKED_BYTES_MAX = PackedFamilies.METRIC_BYTES_MAX;
 
     private static final int SERIES_PER_LANDMARK = 16;
@@ -20,7 +23,7 @@ public final class SeriesFinder {
     private final MetricCursor probe;
     private boolean hasCurrent;
 
-    /** The first landmark after the current series. */
+    /** The position of the first sparse index entry after the current series. */
     private int nextLandmark;
 
     private long work;
@@ -33,7 +36,7 @@ public final class SeriesFinder {
         this.hasCurrent = current.nextMetric();
     }
 
-    /** Returns the offsets of some of the metrics, at equal distances. */
+    /** Builds a sparse index of the byte offsets of evenly spaced series. The index is empty for a small family. */
     static int[] landmarksOf(byte[] metrics) {
         if (metrics.length <= UNMARKED_BYTES_MAX) {
             return NO_LANDMARKS;
@@ -48,7 +51,10 @@ public final class SeriesFinder {
         return offsets.build().toArray();
     }
 
-    /** Returns whether the family has the labels of {@code wanted}, which must not come before those of the previous call. */
+    /**
+     * Returns whether the family contains a series with the labels of {@code wanted}. Calls must be in ascending label
+     * order.
+     */
     public boolean has(MetricCursor wanted) {
         if (tree != null) {
             work += EntryWorkMeter.STEP_BYTES * SeriesTree.stepsToSearch(1, wanted.valueStart() - wanted.labelsStart());
@@ -68,19 +74,19 @@ public final class SeriesFinder {
         return false;
     }
 
-    /** Returns whether all series come before the one that was wanted last. */
+    /** Returns whether the last lookup moved past all series, so that no later lookup can succeed. */
     public boolean isAtEnd() {
         return tree == null && !hasCurrent;
     }
 
-    /** Returns the work since the previous call, in the bytes of {@link EntryWorkMeter}. */
+    /** Returns the work done since the previous call, in bytes to charge to the {@link EntryWorkMeter}. */
     public long takeWork() {
         long taken = work;
         work = 0;
         return taken;
     }
 
-    /** Moves to the last landmark that is not after {@code wanted}. */
+    /** Advances to the last indexed series that does not sort after {@code wanted}. */
     private void skipTowards(MetricCursor wanted) {
         if (nextLandmark == landmarks.length || isAfter(nextLandmark, wanted)) {
             return;

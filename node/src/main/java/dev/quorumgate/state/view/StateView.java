@@ -13,11 +13,11 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * All groups as of one log entry: the view. It is immutable and shares structure with the views before and after it. Readers may
- * keep it as long as they like.
+ * The <em>view</em>: the complete replicated state as of one log entry. A view is immutable and shares structure with
+ * earlier and later views, so readers may keep it indefinitely.
  *
- * <p>Groups are stored by key, with their families. An index has the keys for each family name, because scrapes are sorted by name. A push
- * that only has new values does not change the index.
+ * <p>Groups are stored by key, with their families. A name index maps each family name to grouping keys, because
+ * scrapes are sorted by name. A push that only changes values does not update the index.
  */
 public final class StateView {
     /** The view before the first log entry. */
@@ -33,12 +33,12 @@ public final class StateView {
             0);
 
     /**
-     * The place of a view in the history.
+     * A view's position in the Raft log.
      *
-     * @param appliedIndex index of the last applied log entry; -1 before the first one
-     * @param sequence number of commands since the cluster began; each push of a group of pushes counts
-     * @param timeNanos latest time of an entry, in Unix nanoseconds
-     * @param stateHash hash of everything that is stored
+     * @param appliedIndex the index of the last applied log entry, or -1 before the first entry
+     * @param sequence the number of commands since the cluster was created, counting each push of a multi-group push
+     * @param timeNanos the latest entry timestamp, in Unix nanoseconds
+     * @param stateHash the hash of all stored data
      */
     public record Position(long appliedIndex, long sequence, long timeNanos, long stateHash) {
         /**
@@ -60,7 +60,6 @@ public final class StateView {
     private final Backlog backlog;
     private final int storedFormat;
 
-    /** @param storedFormat see {@link #storedFormat} */
     public StateView(
             Position position,
             long seriesCount,
@@ -87,19 +86,19 @@ public final class StateView {
     }
 
     /**
-     * Returns the number of metrics in all groups, including withheld ones and the two times of each group. A histogram counts as
-     * one.
+     * Returns the number of series in all groups, including series withheld from scrapes and each group's two timestamp
+     * series. A histogram counts as one series.
      */
     public long seriesCount() {
         return seriesCount;
     }
 
-    /** Returns the number of pushed metrics, as users see it. */
+    /** Returns the series count shown to users, which excludes each group's two timestamp series. */
     public long pushedSeriesCount() {
         return pushedSeries(seriesCount, byKey.size());
     }
 
-    /** Returns the number of pushed metrics, from a number that includes the two times of each group. */
+    /** Subtracts each group's two timestamp series from a total series count. */
     public static long pushedSeries(long series, long groups) {
         return series - TimeFamilies.EACH * groups;
     }
@@ -114,7 +113,10 @@ public final class StateView {
         return byName;
     }
 
-    /** Returns the number of stored families that are not exposed, because they contradict earlier ones. Looks at each name. */
+    /**
+     * Returns the number of stored families that scrapes omit because they conflict with earlier families. Scans the
+     * whole name index.
+     */
     public long withheldCount() {
         long withheld = 0;
         for (Leaf<String, FamilyIndexEntry> leaf : byName) {
@@ -125,12 +127,18 @@ public final class StateView {
         return withheld;
     }
 
-    /** Returns the {@link #format} if it is part of the state, which is from {@link LogFormat#FITTING_KEYS} on; otherwise 0. */
+    /**
+     * Returns the log format recorded in the state, or 0 before {@link LogFormat#FITTING_KEYS}, the first format that
+     * records it.
+     */
     public int storedFormat() {
         return storedFormat;
     }
 
-    /** Returns the highest {@link LogFormat} of the applied entries. For the older formats, that is as far as the content shows it. */
+    /**
+     * Returns the highest {@link LogFormat} of the applied entries. Older formats are not recorded, and are inferred
+     * from the content.
+     */
     public int format() {
         if (storedFormat != 0) {
             return storedFormat;
@@ -156,12 +164,18 @@ public final class StateView {
         return backlog;
     }
 
-    /** Returns the part of this view for which a client has a right. It is only for reading: commands must not be applied to it. */
+    /**
+     * Returns a view of only the groups for which the client has the permission. Commands must not be applied to the
+     * result.
+     */
     public StateView permitted(Permissions client, Permission permission) {
         return client.mayAll(permission) ? this : FilteredView.of(this, key -> client.may(permission, key));
     }
 
-    /** Returns whether this is a {@linkplain #permitted part} of a view. Then {@link #byName} also has keys that {@link #byKey} lacks. */
+    /**
+     * Returns whether {@link #permitted} has removed groups from this view. If so, {@link #byName} contains keys that
+     * {@link #byKey} lacks.
+     */
     public boolean isPartial() {
         FamilyIndexEntry ofEachGroup = byName.get(TimeFamilies.PUSH_TIME.name());
         return ofEachGroup != null && ofEachGroup.holders().get(0).byKey().size() > byKey.size();
@@ -181,12 +195,12 @@ public final class StateView {
         return labelNameSets;
     }
 
-    /** Returns the family of a group with this name. */
+    /** Returns the named family of a group, or empty if the group or family does not exist. */
     public Optional<GroupFamily> family(GroupingKey key, String name) {
         return Optional.ofNullable(byKey.get(key)).map(group -> group.family(name));
     }
 
-    /** Returns whether the family of a group is not exposed, because another group has had equal series for longer. */
+    /** Returns whether scrapes omit a group's family because another group stored one of its series earlier. */
     public boolean isWithheld(GroupingKey key, String name) {
         return isWithheld(byName, key, name);
     }
@@ -212,7 +226,10 @@ public final class StateView {
         return digest;
     }
 
-    /** Returns the view for the time in which a node loads another one. It is empty and before the first log entry, but keeps the access rules. */
+    /**
+     * Returns the placeholder view to use while a node loads new state. It has no groups or applied entries, but keeps
+     * the access rules.
+     */
     public StateView unloaded() {
         return new StateView(
                 EMPTY.position,
@@ -226,12 +243,12 @@ public final class StateView {
                 0);
     }
 
-    /** Returns whether this view has the result of a log entry. */
+    /** Returns whether this view reflects at least one applied log entry. */
     public boolean isLoaded() {
         return position.appliedIndex >= 0;
     }
 
-    /** Returns the same groups at a later index, for log entries that only concern Raft. */
+    /** Returns the same state at a later index, for Raft-internal log entries. */
     public StateView at(long appliedIndex) {
         return new StateView(
                 new Position(appliedIndex, position.sequence, position.timeNanos, position.stateHash),

@@ -8,9 +8,12 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that were deleted recently, with the latest version for each grouping key, and the series that were deleted from groups. Immutable. */
+/**
+ * Holds recently deleted groups and series, so that they can be restored. Only the latest deleted version of each group
+ * is kept. Immutable.
+ */
 public final class Trash {
-    /** How long a deleted group is kept. This belongs to the format of the log. */
+    /** How long a deleted group is kept. Part of the log format. */
     public static final Duration RETENTION = Duration.ofDays(1);
 
     static final Trash EMPTY = new Trash(
@@ -47,12 +50,12 @@ public final class Trash {
         return byKey;
     }
 
-    /** Returns the deletions of series by their ids, each as a group that has only these series. */
+    /** Returns the deleted series by deletion ID. Each value is a group that contains only the deleted series. */
     public SortedTree<Long, DeletedGroup> series() {
         return series;
     }
 
-    /** Returns the estimated size. */
+    /** Returns the estimated size of everything in the trash. */
     public long bytes() {
         return bytes;
     }
@@ -62,7 +65,7 @@ public final class Trash {
         return Objects.requireNonNullElse(bytesByDeletion.get(deletion), 0L);
     }
 
-    /** Returns the estimated size of the groups of all deletions that began after this one. */
+    /** Returns the estimated size of all deletions that started after the given deletion. */
     public long bytesAfter(long deletion) {
         long[] sum = {0};
         bytesByDeletion.visitFrom(deletion + 1, (later, size) -> {
@@ -80,7 +83,7 @@ public final class Trash {
         return oldestFirst.firstKey();
     }
 
-    /** Returns a part for readers, with the size of the whole. */
+    /** Returns a copy with only the matching keys, for reading only. The copy reports the size of the whole trash. */
     Trash filter(Predicate<GroupingKey> isKept) {
         return new Trash(
                 byKey.filter(isKept),
@@ -92,14 +95,14 @@ public final class Trash {
                 hash);
     }
 
-    /** Adds a group, in place of the one with its key. */
+    /** Returns a copy with the group added, replacing any group with the same key. */
     public Trash with(DeletedGroup group) {
         DeletedGroup old = byKey.get(group.key());
         Trash rest = old == null ? this : without(old);
         return rest.adding(group, rest.byKey.with(group.key(), group), series);
     }
 
-    /** Adds deleted series, in place of those of the same deletion. */
+    /** Returns a copy with the deleted series added, replacing any series from the same deletion. */
     public Trash withSeries(DeletedGroup part) {
         DeletedGroup old = series.get(part.deletion());
         Trash rest = old == null ? this : without(old);
@@ -118,7 +121,7 @@ public final class Trash {
                 hash + added.hash());
     }
 
-    /** Removes a group or a deletion of series, which must be in the trash. */
+    /** Returns a copy without the given deleted group or series, which must be in the trash. */
     public Trash without(DeletedGroup old) {
         boolean isPart = series.get(old.deletion()) != null;
         long less = old.bytes();

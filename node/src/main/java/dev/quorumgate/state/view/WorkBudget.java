@@ -1,17 +1,17 @@
 package dev.quorumgate.state.view;
 
 /**
- * Counts work against a limit. A step takes about a tenth of a microsecond. All nodes must count alike, because the result can
- * decide whether a push is refused.
+ * Counts work against a limit, in work units of about 0.1 microseconds. The count must be deterministic, because it can
+ * decide whether a push is rejected.
  */
 public final class WorkBudget {
-    /** Bytes that are hashed or compared in one step. */
+    /** The number of bytes hashed or compared per work unit. */
     private static final int BYTES_PER_STEP = 64;
 
     private final long allowed;
     private long spent;
 
-    /** @param allowed limit in steps */
+    /** Creates a budget with the given limit, in work units. */
     public WorkBudget(long allowed) {
         this.allowed = allowed;
     }
@@ -20,7 +20,9 @@ public final class WorkBudget {
         return new WorkBudget(Long.MAX_VALUE);
     }
 
-    /** Adds these steps, and those for this number of bytes. Returns false if the limit is exceeded. */
+    /**
+     * Charges the given work units, plus the cost of processing {@code bytes}. Returns false if the limit is exceeded.
+     */
     public boolean spend(long steps, long bytes) {
         spent += steps + bytes / BYTES_PER_STEP;
         return !isExceeded();
