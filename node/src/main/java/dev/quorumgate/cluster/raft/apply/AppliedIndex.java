@@ -6,8 +6,8 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The highest log index that this node's view includes, and the requests that wait for a later one. Only Ratis's apply
- * thread writes it; any thread may ask and wait.
+ * Tracks the highest log index included in this node's state view, and lets requests wait for a later index. Only the
+ * Ratis apply thread advances the index; any thread may read it or wait.
  */
 public final class AppliedIndex {
     private record Waiter(long index, CompletableFuture<Void> reached) {}
@@ -21,8 +21,8 @@ public final class AppliedIndex {
     }
 
     /**
-     * Completes once the view includes {@code wanted}. It completes on the apply thread, so dependents must switch to their
-     * own threads. Cancel it when it is not needed any more.
+     * Returns a future that completes once the given log index is applied. The future completes on the apply thread, so
+     * dependent stages must switch to their own threads. Cancel the future when it is no longer needed.
      */
     public CompletableFuture<Void> reached(long wanted) {
         CompletableFuture<Void> reached = new CompletableFuture<>();

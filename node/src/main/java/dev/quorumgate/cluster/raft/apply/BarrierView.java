@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The view of this node at the last mark. It shares its structure with later views, so it costs only what has changed since.
- * It is dropped after a while. The apply thread sets it, and any thread may read it.
+ * Retains this node's state view as of the last barrier entry (a log entry without commands) for a minute. The view
+ * shares structure with later views, so it costs memory only for what has changed since. The apply thread sets the
+ * view, and any thread may read it.
  */
 public final class BarrierView {
     private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
@@ -20,7 +21,7 @@ public final class BarrierView {
         kept = new Kept(view, System.nanoTime());
     }
 
-    /** The view; empty if there was no mark recently. */
+    /** Returns the state view as of the last barrier entry, or empty if no barrier was applied recently. */
     public Optional<StateView> get() {
         return Optional.ofNullable(kept).map(Kept::view);
     }
@@ -29,7 +30,6 @@ public final class BarrierView {
         kept = null;
     }
 
-    /** Drops an old view. */
     public void forgetOld() {
         Kept now = kept;
         if (now != null && System.nanoTime() - now.sinceNanos > KEPT_NANOS) {

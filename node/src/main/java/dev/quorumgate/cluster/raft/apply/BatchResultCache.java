@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The results of the batches that this node has applied recently, by which a leader recognizes a batch that is sent again. Every node
- * has them, since any may become the leader. The thread that applies entries adds results; any thread may look for one.
+ * Caches the results of recently applied command batches, so that the leader can deduplicate retries. Every node keeps
+ * the cache, because any node may become the leader. Only the apply thread adds results; any thread may look them up.
  */
 public final class BatchResultCache {
     private final long keptNanos;
@@ -28,12 +28,16 @@ public final class BatchResultCache {
 
     private record Applied(Call id, long atNanos) {}
 
-    /** @param kept for how long a batch may be sent again */
+    /**
+     * Creates an empty cache.
+     *
+     * @param kept how long to retain a result, which is the period in which a batch may be retried
+     */
     public BatchResultCache(Duration kept) {
         this.keptNanos = kept.toNanos();
     }
 
-    /** Adds the outcomes of an entry, for each of its batches. */
+    /** Splits the command outcomes of a log entry by batch, and caches each batch's result. */
     public void add(List<Batch.Origin> origins, List<Outcome> outcomes) {
         int first = 0;
         for (Batch.Origin origin : origins) {

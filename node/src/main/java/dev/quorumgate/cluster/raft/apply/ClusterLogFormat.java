@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The highest {@link LogFormat} that all members read. The leader learns it from their reports. An entry that was applied
- * proves it too, because no leader appends what a member cannot read. Thread-safe.
+ * Tracks the highest {@link LogFormat} that all members can read. The leader learns the format from member status
+ * reports. An applied entry also proves support for its format, because no leader appends an entry that a member cannot
+ * read. Thread-safe.
  */
 public final class ClusterLogFormat {
     private static final Logger logger = LoggerFactory.getLogger(ClusterLogFormat.class);
@@ -25,17 +26,20 @@ public final class ClusterLogFormat {
         return Math.max(applied.get(), Math.min(admission.commonFormat(), LogFormat.NEWEST));
     }
 
-    /** The highest format of the applied entries. Unlike the reports, it outlasts the loss of a member. */
+    /**
+     * Returns the highest log format of any applied entry. Unlike the format derived from status reports, this value
+     * survives the loss of a member.
+     */
     public int recorded() {
         return applied.get();
     }
 
-    /** Whether an entry without commands would raise the {@linkplain #recorded recorded} format. */
+    /** Returns whether appending an empty entry would raise the {@linkplain #recorded recorded} log format. */
     public boolean isUnrecorded() {
         return LogFormat.toStamp(() -> LogFormat.FIRST, get()) > recorded();
     }
 
-    /** Whether all members can read entries with the batches of several nodes. */
+    /** Returns whether all members can read log entries that combine batches from several nodes. */
     public boolean sharesEntries() {
         return LogFormat.sharesEntries(applied.get());
     }

@@ -54,12 +54,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs our state machine under Ratis. The leader adds its time to an entry in {@link #startTransaction}. Once a majority
- * has the entry on disk, each node decodes it in {@link #applyTransaction}, creates the next view, and publishes it. The
- * next step of a push is {@link CommandExecutor#apply}, which hands it to {@code PushExecutor}.
+ * Adapts the Quorumgate state machine to Ratis. The leader timestamps each log entry in {@link #startTransaction}. Once
+ * the entry is committed, each node decodes it in {@link #applyTransaction}, builds the next state view, and publishes
+ * that view. A push continues in {@link CommandExecutor#apply}, which dispatches it to {@code PushExecutor}.
  *
- * <p>Ratis's apply thread is the only one that changes the view. It also installs snapshots, and takes the last one before
- * a stop.
+ * <p>Only the Ratis apply thread changes the view. The same thread installs snapshots, and takes the final snapshot at
+ * shutdown.
  */
 public final class GroupStateMachine extends BaseStateMachine {
     private static final Logger logger = LoggerFactory.getLogger(GroupStateMachine.class);
@@ -92,8 +92,10 @@ public final class GroupStateMachine extends BaseStateMachine {
     private final MaxApplyLatency longestApply = new MaxApplyLatency(System::nanoTime);
 
     /**
-     * @param afterUnloading frees what readers hold of the old view, before a snapshot from the leader is loaded; it gets the
-     *     empty view that is shown meanwhile
+     * Creates the state machine.
+     *
+     * @param afterUnloading releases readers' references to the old state view before a snapshot from the leader is
+     *     loaded; receives the empty view that is published in the meantime
      */
     public GroupStateMachine(
             UUID clusterId,
@@ -115,7 +117,10 @@ public final class GroupStateMachine extends BaseStateMachine {
         this.appliedMark = new AppliedIndexFile(DataLayout.group(settings.storage(), clusterId.toString()));
     }
 
-    /** On the leader, before an entry is appended: adds the common time of the cluster, and the format whose rules apply. */
+    /**
+     * Stamps an entry with the cluster time, the log format and the table quotas. Runs on the leader before the entry
+     * is appended.
+     */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         ByteString entry = request.getMessage().getContent();
@@ -148,7 +153,7 @@ public final class GroupStateMachine extends BaseStateMachine {
             commonFormat.applied(batch.format());
             tableQuota = batch.quota();
             StateTransition step = CommandExecutor.apply(view(), batch);
-            // First, so that requests that wait for the index find it.
+            // Publish the state first, so that requests waiting for this index see it.
             state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + unpackedBytes(data));
             if (batch.commands().isEmpty()) {
                 marked.set(step.next());
@@ -164,8 +169,8 @@ public final class GroupStateMachine extends BaseStateMachine {
         } catch (IOException | RuntimeException | Error fault) {
             logger.error("cannot apply log entry {}", index, fault);
             faults.report(NodeFaults.Fault.CANNOT_APPLY, "cannot apply log entry " + index + ": " + explain(fault));
-            // Thrown, not returned in the future. Ratis stops the division on an exception, but only logs a failed
-            // future. The index would still advance, and this replica would silently differ.
+            // Throw instead of failing the future. Ratis stops the division on an exception, but only logs a failed
+            // future, so the index would advance and this replica would silently diverge.
             throw new IllegalStateException("cannot apply log entry " + index, fault);
         }
     }
@@ -184,17 +189,16 @@ public final class GroupStateMachine extends BaseStateMachine {
         return pins;
     }
 
-    /** The latest view. Any thread may read it. */
+    /** Returns the latest state view. Safe to call from any thread. */
     public StateView view() {
         return state.view();
     }
 
-    /** The quota for the tables in the latest entry. */
+    /** Returns the quota for the replicated tables, as set by the last applied entry. */
     public TableQuota tableQuota() {
         return tableQuota;
     }
 
-    /** The view at the last mark. */
     public BarrierView marked() {
         return marked;
     }
@@ -211,32 +215,34 @@ public final class GroupStateMachine extends BaseStateMachine {
         return checkpoints;
     }
 
-    /** Sets an action for the apply thread after each of our entries. It must be quick. */
+    /**
+     * Sets a listener that runs on the apply thread after each state machine entry. The listener must return quickly.
+     */
     public void afterEachEntry(Runnable action) {
         afterEntry = action;
     }
 
-    /** From now on, {@link #close} is expected. */
+    /** Announces an orderly shutdown, so that {@link #close} is not reported as a fault. */
     public void expectClose() {
         closing = true;
     }
 
-    /** Whether {@link #close} is expected. */
+    /** Returns whether an orderly shutdown has started. */
     public boolean isClosing() {
         return closing;
     }
 
-    /** Whether a snapshot is being loaded, during which no entry is applied. */
+    /** Returns whether a snapshot is being loaded. No entries are applied in the meantime. */
     public boolean isLoading() {
         return getLifeCycleState() != LifeCycle.State.RUNNING;
     }
 
-    /** Available once the server has started. */
+    /** Returns the file that stores the Raft term and vote. Available only after the Ratis server has started. */
     public VoteFile voteFile() {
         return vote.orElseThrow();
     }
 
-    /** Whether Ratis is blocked because its term cannot be written. */
+    /** Returns whether Ratis is blocked because the term and vote cannot be written to disk. */
     public boolean waitsForItsVote() {
         return vote.filter(VoteFile::isWaiting).isPresent();
     }
@@ -257,7 +263,7 @@ public final class GroupStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    /** Opens a new copy of the newest snapshot. Ratis then replays the log from there. */
+    /** Loads a fresh copy of the newest snapshot. Ratis then replays the log entries after the snapshot. */
     private void load() throws IOException {
         state = snapshotWriter.load();
         StateView view = state.view();
@@ -275,7 +281,6 @@ public final class GroupStateMachine extends BaseStateMachine {
         return commonFormat;
     }
 
-    /** The results of the batches that this node has applied. */
     public BatchResultCache results() {
         return results;
     }
@@ -286,13 +291,14 @@ public final class GroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * The number of times that this node got a new leader. The first one is at its start, whenever that leader was elected.
+     * Returns how many leader changes this node has seen. The first leader seen after startup counts, even if it was
+     * elected earlier.
      */
     public long elections() {
         return elections.get();
     }
 
-    /** See {@link MaxApplyLatency}. */
+    /** Returns the longest time that applying a recent log entry took. */
     public Duration longestApply() {
         return longestApply.get();
     }
@@ -306,14 +312,17 @@ public final class GroupStateMachine extends BaseStateMachine {
                 .build());
     }
 
-    /** The memory that waits for the store, and the time of a replay, grow with this size. */
+    /**
+     * Returns the uncompressed size of a log entry. Replay time and the heap retained until the next store update both
+     * grow with this size.
+     */
     private static int unpackedBytes(ByteString entry) {
         byte[] head = entry.substring(0, Math.min(entry.size(), CommandCodec.HEAD_BYTES))
                 .toByteArray();
         return Math.max(entry.size(), CommandCodec.unpackedBytes(head));
     }
 
-    /** Configuration entries advance the index without a command of ours. */
+    /** Advances the applied index for entries that Ratis handles itself, such as configuration entries. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         state = new AppliedState(view().at(index), term, state.logBytes());
@@ -322,13 +331,16 @@ public final class GroupStateMachine extends BaseStateMachine {
         appliedMark.entryApplied(index);
     }
 
-    /** Ratis calls this only when it stops. {@link SnapshotRequests} takes the other snapshots. */
+    /**
+     * Takes the final snapshot; Ratis calls this method only at shutdown. {@link SnapshotRequests} takes all other
+     * snapshots.
+     */
     @Override
     public long takeSnapshot() {
         try {
             return snapshotWriter.write();
         } catch (IOException e) {
-            return checkpoints.newestIndex(); // the next start replays more of the log
+            return checkpoints.newestIndex(); // the next startup replays more of the log
         }
     }
 
@@ -346,27 +358,30 @@ public final class GroupStateMachine extends BaseStateMachine {
         return checkpoints;
     }
 
-    /** Called before a snapshot is installed. The apply thread may still be running, so the store stays open. */
+    /**
+     * Prepares for the installation of a snapshot from the leader. The apply thread may still be running, so the store
+     * stays open.
+     */
     @Override
     public void pause() {
         try {
             checkpoints.acceptReceived();
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // nothing is replaced, and the leader sends the snapshot again
+            throw new UncheckedIOException(e); // nothing is replaced, and the leader resends the snapshot
         }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
-        snapshotWriter.awaitIdle(); // Ratis replaces the directory of all snapshots next
+        snapshotWriter.awaitIdle(); // Ratis replaces the snapshot root directory next
         checkpoints.beginReplacement();
     }
 
-    /** Called after a snapshot was installed. */
+    /** Reloads the state after Ratis has installed a snapshot from the leader. */
     @Override
     public void reinitialize() throws IOException {
         dropped.forget();
         checkpoints.syncReplacement();
         checkpoints.reload();
-        // The heap may not hold the old view together with the new one.
+        // The old and new views may not fit in the heap together.
         state = new AppliedState(view().unloaded(), state.term(), 0);
         marked.forget();
         afterUnloading.accept(view());
@@ -389,7 +404,10 @@ public final class GroupStateMachine extends BaseStateMachine {
         return super.flush(index);
     }
 
-    /** The last log entry that is certainly on disk, derived from Ratis's index. */
+    /**
+     * Returns the index of the last log entry that is guaranteed to be on disk, given the flush index that Ratis
+     * reports.
+     */
     public long onDisk(long flushIndex) {
         return dropped.onDisk(flushIndex);
     }

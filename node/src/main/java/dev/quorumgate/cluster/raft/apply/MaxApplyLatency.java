@@ -5,14 +5,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongSupplier;
 
-/** The longest time that a recent log entry has held the apply thread. Thread-safe. */
+/** Tracks the longest time that applying a log entry took, over a sliding window. Thread-safe. */
 final class MaxApplyLatency {
-    /** Longer than the usual interval of scrapes, so that each entry is seen. */
+    /** The window length, which exceeds typical scrape intervals so that scrapes miss no latency spike. */
     static final Duration WINDOW = Duration.ofMinutes(5);
 
     private final LongSupplier nanoTime;
 
-    /** The entries that no later one has exceeded, the longest and oldest first. */
+    /** The latency samples that no later sample has exceeded, longest and oldest first. */
     private final Deque<Apply> longest = new ArrayDeque<>();
 
     private record Apply(long endedNanos, long nanos) {}
@@ -21,7 +21,7 @@ final class MaxApplyLatency {
         this.nanoTime = nanoTime;
     }
 
-    /** Records an entry that was begun at this reading of the clock, and is applied now. */
+    /** Records the latency of an entry that has just been applied, given its start time. */
     synchronized void ended(long begunNanos) {
         long now = nanoTime.getAsLong();
         while (!longest.isEmpty() && longest.getLast().nanos <= now - begunNanos) {

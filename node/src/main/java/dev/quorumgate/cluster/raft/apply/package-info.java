@@ -1,5 +1,5 @@
 /**
- * Applies committed log entries and publishes the views. Start at
+ * Applies committed log entries and publishes the resulting state views. Start at
  * {@link dev.quorumgate.cluster.raft.apply.GroupStateMachine}.
  */
 @NullMarked

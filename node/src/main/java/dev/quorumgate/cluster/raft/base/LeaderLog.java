@@ -3,13 +3,16 @@ package dev.quorumgate.cluster.raft.base;
 import dev.quorumgate.storage.codec.Proposal;
 import java.util.concurrent.CompletableFuture;
 
-/** The Raft log of this node, to which it appends while it leads. */
+/** Append access to the local Raft log, for use while this node is the leader. */
 public interface LeaderLog {
     long term();
 
-    /** Whether this node leads and has applied all entries of earlier terms. */
+    /** Returns whether this node is the leader and has applied all entries of earlier terms. */
     boolean isReadyLeader();
 
-    /** May block. Completes with the index of the entry when it was applied, or with the exception of Ratis. */
+    /**
+     * Appends an entry to the log, and may block. The future completes with the entry's index once the entry is
+     * applied, or fails with the Ratis exception.
+     */
     CompletableFuture<Long> append(Proposal entry);
 }

@@ -4,11 +4,11 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 
-/** The leadership of this node, as it knows it. */
+/** This node's local knowledge of its Raft role, term, commit index and voters. */
 public interface Leadership {
     NodeId self();
 
-    /** Whether it leads and has applied an entry of its own term. */
+    /** Returns whether this node is the leader and has applied an entry of its current term. */
     boolean isReadyLeader();
 
     long term();
@@ -17,6 +17,9 @@ public interface Leadership {
 
     List<Member> voters();
 
-    /** During a membership change, the voters before it, of whom a majority is needed as well; otherwise empty. */
+    /**
+     * Returns the old voters during a membership change, which must also reach a quorum, or an empty list at other
+     * times.
+     */
     List<Member> previousVoters();
 }

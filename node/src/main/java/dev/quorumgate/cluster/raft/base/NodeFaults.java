@@ -3,30 +3,30 @@ package dev.quorumgate.cluster.raft.base;
 import java.nio.file.Path;
 
 /**
- * Handles faults after which this node cannot continue. Ratis then leaves a process that still seems to run, so the implementation must end
- * it. Called on threads of Ratis: must return at once, and may be called more than once.
+ * Handles fatal faults of this node. After a fault, Ratis leaves the process looking alive, so the implementation must
+ * terminate it. The handler runs on Ratis threads, must return immediately, and may be called more than once.
  */
 public interface NodeFaults {
-    /** The faults. */
+    /** The kinds of fatal fault that terminate a node. */
     enum Fault {
-        /** A log entry could not be applied, because of the disk or a bug. */
+        /** A log entry could not be applied, because of a disk error or a bug. */
         CANNOT_APPLY,
         /** The Raft log could not be written. */
         LOG_FAILED,
-        /** The other members removed this node. A restart would end in the same way. */
+        /** This node was removed from the cluster. A restart would fail in the same way. */
         REMOVED,
         /** Ratis stopped for another reason. */
         RAFT_STOPPED
     }
 
     /**
-     * Reports a fault.
+     * Reports a fatal fault.
      *
-     * @param detail what happened and what to do
+     * @param detail a message that tells the operator what happened and what to do
      */
     void report(Fault fault, String detail);
 
-    /** Returns the advice for a fault of the state machine, which is likely to hit all members. */
+    /** Returns recovery advice for a state machine bug, which is likely to affect all members. */
     static String remedyForABug(Path storage) {
         return "If this happens on all members, stop them and run: quorumgate recover plan " + storage
                 + "; see 'An entry cannot be applied' in docs/operating/recovery.md";

@@ -10,36 +10,36 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests to other nodes. Thread-safe. Each future completes within {@code timeout}, on any thread. It fails if the
- * other node cannot be reached or does not answer.
+ * Sends RPCs to other nodes. Each future completes within {@code timeout}, on any thread, and fails if the peer is
+ * unreachable or does not respond. Thread-safe.
  */
 public interface PeerLink {
     /**
-     * Sends a batch to the leader. Never fails: after a broken connection the result is unknown. Completing or canceling the future
-     * withdraws the batch, as far as that is possible.
+     * Sends a command batch to the leader. The future never fails; a broken connection yields an unknown result.
+     * Completing or canceling the future withdraws the batch on a best-effort basis.
      *
-     * @param mayHandOn whether a member that does not lead may forward the batch to the leader
+     * @param mayHandOn true if a recipient that is not the leader may forward the batch to the leader
      */
     CompletableFuture<ProposeResult> propose(Member member, Proposal proposal, boolean mayHandOn, Duration timeout);
 
     /** Asks the leader for a read index. */
     CompletableFuture<ReadIndexResult> readIndex(Member leader, Duration timeout);
 
-    /** Forwards the request of a node that wants to be added to the leader. */
+    /** Forwards a new node's join request to the leader. */
     CompletableFuture<JoinReply> join(Member leader, JoinRequest request, Duration timeout);
 
     /**
      * Notifies a node that it was removed from the cluster.
      *
-     * @param configurationIndex log index of the configuration without the node
-     * @param by name of the leader that removed it
+     * @param configurationIndex the log index of the configuration that excludes the node
+     * @param by the name of the leader that removed the node
      */
     CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String by, Duration timeout);
 
-    /** Asks a member whether a node is still a member. */
+    /** Asks a peer whether the given node is still a cluster member. */
     CompletableFuture<IsMemberReply> isMember(Member asked, NodeId id, Duration timeout);
 
-    /** Whether the port at {@code host:port} accepts connections. Sends nothing. */
+    /** Checks whether {@code host:port} accepts connections, without sending any data. */
     CompletableFuture<Boolean> canConnect(String address, Duration timeout);
 
     /** Asks a voter for its term. */

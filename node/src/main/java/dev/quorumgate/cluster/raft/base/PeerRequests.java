@@ -11,45 +11,48 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers the requests of other nodes. Thread-safe; any thread may complete the futures. */
+/** Handles RPCs from other nodes. Thread-safe; any thread may complete the futures. */
 public interface PeerRequests {
     NodeId id();
 
     /**
-     * Appends a batch of another node to the log, if this node leads.
+     * Appends another node's command batch to the log, if this node is the leader.
      *
-     * @param handOnWithin maximum time to forward the batch to the leader; zero if it must not be forwarded
+     * @param handOnWithin the timeout for forwarding the batch to the leader, or zero to forbid forwarding
      */
     CompletableFuture<ProposeResult> propose(Proposal proposal, Duration handOnWithin);
 
     CompletableFuture<ReadIndexResult> readIndex();
 
     /**
-     * Answers a node that wants to be added, or forwards its request to the leader.
+     * Handles a new node's join request, or forwards the request to the leader.
      *
-     * @throws IllegalArgumentException if the request has an invalid id
+     * @throws IllegalArgumentException if the request has an invalid node ID
      */
     CompletableFuture<JoinReply> join(JoinRequest request);
 
-    /** A leader reports that this node was removed. */
+    /** Handles a leader's notification that this node was removed from the cluster. */
     void notifyRemoved(NodeId removed, long configurationIndex, String by);
 
-    /** Whether a node is a member; empty while this node knows no committed configuration. */
+    /**
+     * Returns whether the given node is a cluster member, or empty while this node knows no committed configuration.
+     */
     Optional<IsMemberReply> isMember(NodeId id);
 
     /**
-     * Appends a mark as the leader.
+     * Appends a barrier entry (an entry without commands) to the log.
      *
-     * @return its log index; or {@link dev.quorumgate.cluster.model.NotLeaderException}
+     * @return the entry's log index; fails with {@link dev.quorumgate.cluster.model.NotLeaderException} unless this
+     *     node is the leader
      */
     CompletableFuture<Long> mark();
 
     /**
-     * The hashes of all groups in the view at a mark, in the order of their keys; empty if this node does not have that view
-     * any more.
+     * Returns the hashes of all groups as of the barrier entry at {@code index}, in grouping key order, or empty if
+     * this node no longer retains that state view.
      */
     Optional<Iterator<GroupDigest>> digests(long index);
 
-    /** The current term; empty while Raft is not running. */
+    /** Returns the current Raft term, or empty while Raft is not running. */
     Optional<Long> currentTerm();
 }

@@ -4,27 +4,27 @@ import com.google.protobuf.ByteString;
 
 /** The result of one attempt to replicate a batch. */
 public sealed interface ProposeResult {
-    /** This attempt has certainly not changed the log; {@code reason} is for people. */
+    /** A rejected proposal, which definitely did not change the log. The {@code reason} is human-readable. */
     sealed interface Refused extends ProposeResult {
         String reason();
     }
 
     /**
-     * On disk on a majority and applied on the leader.
+     * The batch is durable on a quorum and has been applied on the leader.
      *
-     * @param outcomes encoded {@code quorumgate.log.v1.Outcomes}, one for each command
+     * @param outcomes the encoded {@code quorumgate.log.v1.Outcomes}, with one outcome per command
      */
     record Applied(ByteString outcomes) implements ProposeResult {}
 
-    /** Not stored; nothing more is known. */
+    /** The batch was not appended to the log, and no more specific result applies. */
     record NotAppended(String reason) implements Refused {}
 
-    /** The leader cannot read the batch, so other attempts with this leader fail, too. */
+    /** The leader cannot decode the batch, so retries with the same leader also fail. */
     record Unreadable(String reason) implements Refused {}
 
-    /** Refused because it would store something, and too many members have no space. */
+    /** The batch was rejected because it would store data while too many members are out of space. */
     record NoSpace(String reason) implements Refused {}
 
-    /** The batch may be in the log, now or later. */
+    /** The outcome is unknown: the batch may already be in the log, or may be appended later. */
     record Unknown(String reason) implements ProposeResult {}
 }

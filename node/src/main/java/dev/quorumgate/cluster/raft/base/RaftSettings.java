@@ -9,23 +9,25 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings of Raft on a node.
+ * A node's Raft settings.
  *
  * @param self this node
- * @param founders the members that the cluster is created with, including this node; empty for a node that joins. Ignored once the data
- *     directory has a configuration
- * @param joinState whether the node is a member, by its data directory
- * @param beganEmpty whether the node created its cluster alone and without data, so that it is subject to a {@link ForeignMembership}
- * @param listenHost address to bind for Raft
- * @param listenPort port to bind for Raft
- * @param tls TLS between members; empty for none
+ * @param founders the members that bootstrap the cluster, including this node, or empty for a joining node. Ignored
+ *     once the data directory has a Raft configuration
+ * @param joinState the node's membership status according to its data directory
+ * @param beganEmpty true if the node bootstrapped its cluster alone and without data, which enables the
+ *     {@link ForeignMembership} check
+ * @param listenHost the address to bind for Raft
+ * @param listenPort the port to bind for Raft
+ * @param tls mutual TLS between members, or empty for plaintext
  * @param storage the data directory
- * @param commandBytesMax size of the largest command; all limits for entries in Ratis follow from it
- * @param pushTimeout maximum time for which a command is kept and retried
- * @param scrapeTimeout maximum time for a read
- * @param electionTimeout maximum time that followers wait for a leader before they elect another one; the minimum is half of it
- * @param snapshotEntries entries after which a snapshot is taken
- * @param snapshotLogBytes bytes of log entries after which a snapshot is taken
+ * @param commandBytesMax the maximum command size, from which all Ratis entry size limits are derived
+ * @param pushTimeout how long a command is queued and retried
+ * @param scrapeTimeout the timeout for a read
+ * @param electionTimeout the maximum time that followers wait for the leader before starting an election; the minimum
+ *     is half this value
+ * @param snapshotEntries the number of log entries that triggers a snapshot
+ * @param snapshotLogBytes the total size of log entries that triggers a snapshot
  */
 public record RaftSettings(
         Member self,
@@ -42,35 +44,47 @@ public record RaftSettings(
         Duration electionTimeout,
         long snapshotEntries,
         long snapshotLogBytes) {
-    /** Whether a node is a member when it starts. */
+    /** A node's membership status at startup. */
     public enum JoinState {
         MEMBER,
-        /** The node waits to be added for the first time. Any log that it has received so far does not count. */
+        /**
+         * The node is waiting to be added to the cluster for the first time. Any log entries received so far are
+         * disregarded.
+         */
         JOINING,
-        /** The node was a member under another id with this data directory, and waits to be added at its new address. */
+        /**
+         * The node was a member under another ID with the same data directory, and is waiting to be added at its new
+         * address.
+         */
         MOVING
     }
 
-    /** Timeout for one request to the leader. A leader that hangs does not refuse connections. */
+    /** The timeout for a single request to the leader, needed because a hung leader still accepts connections. */
     public static final Duration TRY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The timeout after failed attempts, for slow networks. */
+    /** The longer request timeout for retries, which allows for slow networks. */
     public static final Duration TRY_TIMEOUT_MAX = Duration.ofSeconds(8);
 
-    /** Each node accepts commands of this size from other members, whatever its own limit is. It is the largest command without the flag for that limit. */
+    /**
+     * The command size that every node accepts from other members, regardless of its local limit. Equals the default
+     * maximum command size.
+     */
     private static final int COMMAND_BYTES_OF_ALL = 16 << 20;
 
-    /** For how long after its first attempt a batch may be sent again. Its first result must be kept for this time. */
+    /**
+     * Returns how long after its first attempt a batch may be retried. The batch's first result must be cached for this
+     * period.
+     */
     public Duration retriedFor() {
         return pushTimeout.plus(TRY_TIMEOUT_MAX.multipliedBy(2));
     }
 
-    /** The size of the largest log entry: each batch has room for one command of the largest size. */
+    /** Returns the maximum log entry size, which fits one command of the maximum size. */
     public int entryBytesMax() {
         return entryBytesMax(commandBytesMax);
     }
 
-    /** The same for a node whose largest command has this size. */
+    /** Returns the maximum log entry size for a node with the given maximum command size. */
     public static int entryBytesMax(int commandBytesMax) {
         return Math.addExact(Math.max(commandBytesMax, COMMAND_BYTES_OF_ALL), 64 << 10);
     }

@@ -2,15 +2,17 @@ package dev.quorumgate.cluster.raft.base;
 
 import java.util.List;
 
-/** The result of a request for a read index. */
+/** The result of asking the leader for a Raft read index. */
 public sealed interface ReadIndexResult {
-    /** A view that includes this index has every write that was acknowledged before the request. */
+    /**
+     * A read index confirmed by a quorum. The state at this index includes every write acknowledged before the request.
+     */
     record Confirmed(long index) implements ReadIndexResult {}
 
     /**
-     * No majority confirmed the leader.
+     * No read index is available, because no quorum confirmed the leader.
      *
-     * @param silentMembers names of the voters that did not answer
+     * @param silentMembers the names of the voters that did not respond
      */
     record Unconfirmed(String reason, List<String> silentMembers) implements ReadIndexResult {}
 }

@@ -3,29 +3,37 @@ package dev.quorumgate.cluster.raft.base;
 import dev.quorumgate.state.command.TableQuota;
 import java.util.Optional;
 
-/** What the members can store, which a leader must know before it appends an entry. Thread-safe. */
+/**
+ * The members' storage limits and supported log format, which the leader checks before appending an entry. Thread-safe.
+ */
 public interface WriteAdmission {
-    /** Why no pushes can be stored; empty if they can, or if this node does not lead. */
+    /** Returns the reason to reject all pushes, or empty if pushes can be stored or this node is not the leader. */
     Optional<String> refusesPushesBecause();
 
-    /** Whether this node knows what the other members can store, which a new leader must ask them. */
+    /** Returns whether the other members' entry size limits are known. A new leader must first request them. */
     boolean knowsEntryLimits();
 
-    /** The highest format of entries that all members can read; 0 if this node does not lead, or does not know. */
+    /**
+     * Returns the highest log format that all members can read, or 0 if the format is unknown or this node is not the
+     * leader.
+     */
     int commonFormat();
 
-    /** The room for deleted groups. */
+    /** Returns the capacity of the trash, which holds deleted groups. */
     long trashBytesMax();
 
-    /** The quota for the replicated tables, which fits the member with the least memory. */
+    /** Returns the quota for the replicated tables, sized for the member with the least memory. */
     TableQuota tableQuota();
 
-    /** The size to which the member with the least memory can unpack an entry. */
+    /** Returns the maximum uncompressed entry size that the member with the least memory can handle. */
     long unpackedBytesMax();
 
-    /** Makes a new leader ask the others immediately. */
+    /** Makes a new leader request the other members' limits immediately. */
     void askOthers();
 
-    /** Why another member cannot store an entry of this size; empty if all can, as far as this node knows. */
+    /**
+     * Returns the reason why another member cannot store an entry of the given size, or empty if the entry exceeds no
+     * known limit.
+     */
     Optional<String> refusesEntryBecause(int bytes);
 }

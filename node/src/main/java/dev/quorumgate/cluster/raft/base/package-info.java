@@ -1,4 +1,4 @@
-/** The settings of Raft, and the interfaces through which it reaches the rest of the node and the other members. */
+/** The Raft settings, and the interfaces that connect the Raft layer to the rest of the node and to other members. */
 @NullMarked
 package dev.quorumgate.cluster.raft.base;
 

@@ -13,16 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in two small files what the log must contain at the next start. Ratis applies an entry only after this node has it
- * on disk. So if neither the log nor a snapshot reaches the last applied entry, the log has lost its end.
+ * Records what the Raft log must contain at the next startup. Ratis applies an entry only after it is on the local
+ * disk, so if neither the log nor a snapshot reaches the last applied entry, the log has lost its tail. Two small files
+ * are used:
  *
  * <ul>
- *   <li>{@code
- * applied} has the index of the last applied entry. It is written without waiting for the disk: after a power failure it may
- * be too low, but never too high.
- *   <li>{@code log-may-be-empty} means that the log may have no entries, because none has been
- * applied since the file was written. From the first applied entry on, Ratis always keeps at least the last entries, except
- * right after a snapshot from the leader ({@link SnapshotDirectory#isReceived}).
+ *   <li>{@code applied} holds the index of the last applied entry. The file is not synced, so after a power failure the
+ *       index may be too low, but never too high.
+ *   <li>{@code log-may-be-empty} permits an empty log, because no entry has been applied since the file was written.
+ *       Once an entry is applied, Ratis always retains at least the latest entries, except right after installing a
+ *       snapshot from the leader ({@link SnapshotDirectory#isReceived}).
  * </ul>
  */
 public final class AppliedIndexFile implements AutoCloseable {
@@ -31,20 +31,25 @@ public final class AppliedIndexFile implements AutoCloseable {
     private static final String EMPTY_LOG = "log-may-be-empty";
     private static final String INDEX = "applied";
 
-    /** The index, followed by its complement. After a power failure, a new file may contain anything. */
+    /**
+     * The file size: the index followed by its bitwise complement, which detects the garbage that a power failure can
+     * leave in a new file.
+     */
     private static final int INDEX_BYTES = 2 * Long.BYTES;
 
     private final Path group;
     private final Path emptyLog;
     private final Path indexFile;
 
-    /** The last recorded index. Only the apply thread uses this and the following fields. */
+    /**
+     * True until the {@code log-may-be-empty} file is known to be deleted. This and the following fields are confined
+     * to the apply thread.
+     */
     private boolean mayBeEmpty = true;
 
     private @Nullable RandomAccessFile open;
     private long written;
 
-    /** @param group Ratis's directory of the cluster */
     public AppliedIndexFile(Path group) {
         this.group = group;
         this.emptyLog = group.resolve(EMPTY_LOG);
@@ -55,7 +60,7 @@ public final class AppliedIndexFile implements AutoCloseable {
         return Files.exists(emptyLog);
     }
 
-    /** The last entry that is known to have been applied; -1 for none. */
+    /** Returns the index of the last entry known to have been applied, or -1 if no valid index is recorded. */
     long index() throws IOException {
         byte[] bytes = Files.exists(indexFile) ? Files.readAllBytes(indexFile) : new byte[0];
         if (bytes.length != INDEX_BYTES) {
@@ -66,14 +71,16 @@ public final class AppliedIndexFile implements AutoCloseable {
         return values.getLong() == ~index ? index : -1;
     }
 
-    /** Records that the log may be empty. When this method returns, the record is on disk. */
+    /** Durably records that the Raft log may be empty. */
     public void allowEmptyLog() throws IOException {
         Files.write(emptyLog, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         Files.deleteIfExists(indexFile);
         DurableFile.sync(group);
     }
 
-    /** Records that an entry was applied, so the log has it. It is harmless if a crash brings the old file back. */
+    /**
+     * Records that an entry was applied, and must therefore be in the log. Losing this update in a crash is harmless.
+     */
     public void entryApplied(long index) {
         if (mayBeEmpty) {
             mayBeEmpty = !emptyLog.toFile().delete() && allowsEmptyLog();
@@ -92,7 +99,7 @@ public final class AppliedIndexFile implements AutoCloseable {
             file = new RandomAccessFile(indexFile.toFile(), "rw");
             open = file;
         }
-        if (index > written) { // after a start, entries that were applied before are applied again
+        if (index > written) { // a restart reapplies earlier entries
             file.seek(0);
             file.write(ByteBuffer.allocate(INDEX_BYTES)
                     .putLong(index)
@@ -102,7 +109,7 @@ public final class AppliedIndexFile implements AutoCloseable {
         }
     }
 
-    /** Call it when no entry will be applied any more. */
+    /** Closes the index file. Call only after the last entry has been applied. */
     @Override
     public void close() {
         if (open != null) {

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the log before Ratis opens it. Ratis 3.3.0 treats some damage as the end of the log: it drops all later entries,
- * acknowledged or not, and truncates the file. On the other hand, it never starts with an entry that was half written at a
- * power failure.
+ * Validates the Raft log before Ratis opens it. Ratis 3.3.0 treats some corruption as the end of the log, and truncates
+ * all later entries, even acknowledged ones. Conversely, Ratis fails to start if a power failure left the last entry
+ * partially written.
  */
 public final class LogCheck {
     private static final Logger logger = LoggerFactory.getLogger(LogCheck.class);
@@ -23,10 +23,11 @@ public final class LogCheck {
     private LogCheck() {}
 
     /**
-     * Removes an incomplete last entry, finishes a truncation that Ratis had begun, and changes nothing else.
+     * Validates the log, removes a partially written last entry, and completes an interrupted Ratis truncation. Makes
+     * no other change to the log.
      *
-     * @return the size of the largest entry
-     * @throws IOException if the log is damaged; the message says where, and what to do
+     * @return the size of the largest entry in bytes
+     * @throws IOException if the log is corrupt; the message gives the location and the remedy
      */
     public static int run(Path storage, String clusterId, NodeId self) throws IOException {
         OfflineRaftStorage raft = OfflineRaftStorage.in(storage, clusterId);
@@ -45,13 +46,13 @@ public final class LogCheck {
                     renamed.getFileName());
         }
         if (snapshotIndex(raft) > end.last().index()) {
-            // Ratis then deletes the whole log. An operator may have copied the snapshot from another member.
+            // Ratis will delete the whole log. An operator may have copied the snapshot from another member.
             new AppliedIndexFile(DataLayout.group(storage, clusterId)).allowEmptyLog();
         }
         return end.largestBytes();
     }
 
-    /** Fails like {@link #run}, and changes nothing. */
+    /** Validates the log like {@link #run}, but modifies no files. */
     public static void dryRun(Path storage, String clusterId, NodeId self) throws IOException {
         checkedEnd(OfflineRaftStorage.in(storage, clusterId), storage, self);
     }

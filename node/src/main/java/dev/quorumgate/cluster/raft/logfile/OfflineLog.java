@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Reads the log of a stopped node. Only this class decides what is damaged and what was never written completely. The start
- * of a node and the recovery of a cluster both use it.
+ * Reads the Raft log of a stopped node. Startup and cluster recovery both rely on this class alone to distinguish
+ * corruption from incomplete writes.
  */
 public final class OfflineLog {
     private final List<LogSegmentFile> segments;
@@ -23,24 +23,24 @@ public final class OfflineLog {
         this.segments = segments;
     }
 
-    /** Receives each entry, in the order of the log. */
+    /** Receives the entries of a Raft log in log order. */
     public interface Entries {
         void batch(LogPosition at, PartialEntry entry) throws IOException;
 
         void configuration(LogPosition at, ClusterConfiguration members) throws IOException;
 
-        /** An entry that Ratis wrote for itself. */
+        /** Receives an internal Ratis entry, which has neither commands nor a configuration. */
         void other(LogPosition at) throws IOException;
     }
 
     /**
-     * The readable part of the log.
+     * The result of scanning the log up to its end or the first corruption.
      *
-     * @param last the last intact entry
-     * @param damage why it ends there, if it is damaged
-     * @param torn an entry after the last one that was never completely on disk
-     * @param misnamed the last segment, if it ends at {@code last} but its name says otherwise
-     * @param largestBytes size of the largest entry
+     * @param last the position of the last intact entry
+     * @param damage a description of the corruption that stopped the scan, if any
+     * @param torn the partially written entry after the last intact entry, if any
+     * @param misnamed the last segment, if it ends at the last intact entry but its file name claims a later index
+     * @param largestBytes the size of the largest entry
      */
     record End(
             LogPosition last,
@@ -49,7 +49,9 @@ public final class OfflineLog {
             Optional<LogSegmentFile> misnamed,
             int largestBytes) {}
 
-    /** An entry that was never completely on disk. The file has {@code bytes} of it, from {@code position} on. */
+    /**
+     * A partially written log entry, of which {@code file} contains {@code bytes} bytes starting at {@code position}.
+     */
     record Torn(Path file, long index, int position, int bytes) {}
 
     static OfflineLog in(Path current) throws IOException {
@@ -59,14 +61,14 @@ public final class OfflineLog {
         return new OfflineLog(LogSegmentFile.in(current));
     }
 
-    /** Reads the whole log. */
+    /** Scans the whole log for corruption. */
     End check() throws IOException {
         Run run = new Run(LogPosition.START, (segment, entry) -> {});
         run.readAll(segments);
         return run.end();
     }
 
-    /** The last configuration with at most this index. */
+    /** Returns the last configuration entry at or before {@code indexMax}, if any. */
     Optional<LogEntryProto> lastConfiguration(long indexMax) throws IOException {
         List<LogEntryProto> found = new ArrayList<>();
         Run run = new Run(LogPosition.START, (segment, entry) -> {
@@ -79,17 +81,17 @@ public final class OfflineLog {
         return found.stream().reduce((earlier, later) -> later);
     }
 
-    /** Whether no segment has any content. */
+    /** Returns whether all log segment files are empty. */
     boolean isEmpty() {
         return segments.stream().allMatch(segment -> segment.path().toFile().length() == 0);
     }
 
     /**
-     * Reads the entries after {@code after}, up to the end or the first problem. An entry with an earlier term than the
-     * entry before it does not count, because its leader's later entries never replaced it.
+     * Visits the entries that follow the given position, up to the end of the log or the first corruption. An entry
+     * with a lower term than its predecessor is invalid: it is a stale entry that was never overwritten.
      *
-     * @return damaged or missing parts that concern these entries
-     * @throws IOException if an entry has a newer format, {@code entries} throws one, or a file is unreadable
+     * @return a description of the corruption or gap in the requested range, or empty if the range is intact
+     * @throws IOException if an entry has a newer format, the visitor fails, or a file is unreadable
      */
     public Optional<String> read(LogPosition after, Entries entries) throws IOException {
         List<LogSegmentFile> behind =
@@ -118,7 +120,9 @@ public final class OfflineLog {
         void take(SegmentBytes segment, SegmentBytes.Entry entry) throws IOException;
     }
 
-    /** A pass over the log that passes on the entries after an index. */
+    /**
+     * A single pass over the log that validates each entry, and hands the entries after a given position to a consumer.
+     */
     private static final class Run {
         private final LogPosition after;
         private final Taker taker;
@@ -160,7 +164,7 @@ public final class OfflineLog {
         private void read(LogSegmentFile segment, boolean isLast) throws IOException {
             load(segment);
             if (segment.isOpen() && bytes.isUnused()) {
-                return; // the node stopped right after it had created the file
+                return; // the node stopped right after creating the file
             }
             if (!bytes.hasHeader()) {
                 note(segment, 0, "it has an invalid segment header");
@@ -190,7 +194,10 @@ public final class OfflineLog {
             }
         }
 
-        /** Reads the next entry. Skips damaged entries up to {@code after}, because the snapshot contains them. */
+        /**
+         * Reads the entry at the given offset. Skips corrupt entries up to the scan's start position, because the
+         * snapshot covers them.
+         */
         private Optional<SegmentBytes.Entry> next(int at) {
             Optional<SegmentBytes.Entry> entry = bytes.entryAt(at);
             if (entry.isPresent() || last.index() >= after.index()) {

@@ -20,7 +20,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Reads Ratis's files in the data directory of a stopped node, and never changes them. */
+/** Read-only access to the Ratis files in a stopped node's data directory. */
 public final class OfflineRaftStorage {
     private final Path group;
     private final Path live;
@@ -30,17 +30,20 @@ public final class OfflineRaftStorage {
         this.live = live;
     }
 
-    /** The part of a data directory that belongs to a cluster; it may not exist. */
+    /** Returns the Raft storage of the given cluster within a data directory. The files need not exist. */
     public static OfflineRaftStorage in(Path storage, String clusterId) {
         return new OfflineRaftStorage(DataLayout.group(storage, clusterId), DataLayout.live(storage));
     }
 
-    /** The directory of the open database, which is created from a snapshot at each start and not needed in between. */
+    /**
+     * Returns the directory of the live RocksDB database, which is recreated from a snapshot at each startup and is not
+     * needed while the node is stopped.
+     */
     public Path live() {
         return live;
     }
 
-    /** The term of the node; empty if it is unknown. */
+    /** Returns the node's persisted Raft term, or empty if the vote file is missing or invalid. */
     public OptionalLong term() throws IOException {
         Path file = current().resolve(VoteFile.NAME);
         if (!Files.exists(file)) {
@@ -55,18 +58,21 @@ public final class OfflineRaftStorage {
         }
     }
 
-    /** All snapshots, the newest first. */
+    /** Returns all snapshots, newest first. */
     public List<SnapshotDirectory> snapshots() throws IOException {
         Path all = DataLayout.snapshots(group);
         return Files.isDirectory(all) ? SnapshotDirectory.in(all) : List.of();
     }
 
-    /** The members at the last applied entry; the log may have newer ones. */
+    /** Returns the cluster membership as of the last applied entry. The log may contain a newer configuration. */
     public Optional<ClusterConfiguration> appliedConfiguration() throws IOException {
         return StoredConfiguration.read(group);
     }
 
-    /** The last configuration in the log that was certainly applied; empty if a snapshot may have a newer one. */
+    /**
+     * Returns the log's last configuration entry that is known to have been applied, or empty if a snapshot may cover a
+     * newer configuration.
+     */
     Optional<LogEntryProto> lastAppliedConfigurationInLog() throws IOException {
         long snapshot = newestSnapshot().index();
         return log().check().last().index() < snapshot
@@ -74,7 +80,7 @@ public final class OfflineRaftStorage {
                 : log().lastConfiguration(Math.max(snapshot, new AppliedIndexFile(group).index()));
     }
 
-    /** The term of the last entry in the log or in a snapshot. */
+    /** Returns the term of the last entry in the log or in a snapshot. */
     public long lastTerm() throws IOException {
         return Math.max(log().check().last().term(), newestSnapshot().term());
     }
@@ -84,9 +90,10 @@ public final class OfflineRaftStorage {
     }
 
     /**
-     * An entry that this node has certainly stored, because it was applied; -1 if there is no proof. Versions that did not
-     * record the applied index leave a proof only in a cluster of one, because the leader of a larger cluster also sends
-     * configurations that are ahead of the log.
+     * Returns the highest log index that this node is known to have applied, and therefore stored, or -1 if unknown.
+     * For versions that did not record the applied index, the stored configuration is the only evidence. It counts only
+     * in a single-member cluster, because the leader of a larger cluster also sends configurations that are ahead of
+     * the log.
      */
     public long lastProven(NodeId self) throws IOException {
         return Math.max(new AppliedIndexFile(group).index(), lastOwnConfiguration(self));
@@ -100,13 +107,13 @@ public final class OfflineRaftStorage {
                 .orElse(-1L);
     }
 
-    /** The message for a directory that ends before an entry that it certainly had. */
+    /** Returns the error message for a log that ends before an entry that the node has already applied. */
     public static String endMissing(long stored, long proven) {
         return "the log ends with entry " + stored + ", but this node has applied entry " + proven
                 + "; a log segment is missing or empty";
     }
 
-    /** Whether any segment of the log has content. */
+    /** Returns whether any log segment is non-empty. */
     boolean hasLog() throws IOException {
         return !log().isEmpty();
     }

@@ -13,19 +13,23 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A log entry without the commands that cannot be decoded. Its checksum is right, so they are due to a bug.
+ * A decoded log entry in which undecodable commands are replaced by no-ops. The entry's checksum is valid, so an
+ * undecodable command indicates a bug.
  *
- * @param batch has {@link #NO_COMMAND} in their places
+ * @param batch the entry's commands, with {@link #NO_COMMAND} in place of each undecodable command
  */
 public record PartialEntry(Batch batch, List<Unreadable> unreadable) {
-    /** Has no effect, because no work has this id. It keeps the positions and sequence numbers of the other commands. */
+    /**
+     * A placeholder command that preserves the positions and sequence numbers of the other commands. It has no effect,
+     * because it resumes a work ID that never exists.
+     */
     public static final Command NO_COMMAND = new Command.Resume(Long.MAX_VALUE);
 
     /** A command that cannot be decoded. */
     public record Unreadable(String kind, Throwable fault) {}
 
     /**
-     * Decodes as much as possible.
+     * Decodes as many commands of a log entry as possible.
      *
      * @throws IOException if the entry has a newer format, or cannot be split into commands
      */

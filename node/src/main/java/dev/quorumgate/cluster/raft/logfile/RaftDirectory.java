@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Ratis's part of the data directory of a stopped node. Ratis creates missing files again. A member without its vote could then
- * vote a second time in the same term, and one without its log could let others drop acknowledged entries. So the term and
- * the vote are written before Ratis starts for the first time, and must exist at each later start.
+ * Checks and prepares the Ratis files in a stopped node's data directory. Ratis recreates missing files, so a member
+ * that lost its vote could vote twice in one term, and a member that lost its log could let others drop acknowledged
+ * entries. The term and vote are therefore written before Ratis first starts, and must exist at every later startup.
  */
 public final class RaftDirectory {
     private final Path storage;
@@ -31,15 +31,18 @@ public final class RaftDirectory {
     }
 
     /**
-     * Ratis's part of the data directory {@code storage}; it may not exist yet.
+     * Returns the Raft directory within the data directory {@code storage}. The directory need not exist yet.
      *
-     * @param clusterId of the cluster that the data directory belongs to
+     * @param clusterId the ID of the cluster that owns the data directory
      */
     public static RaftDirectory of(Path storage, String clusterId) {
         return new RaftDirectory(storage, clusterId);
     }
 
-    /** Whether a node has run with the data directory. For directories of earlier versions, which do not record that. */
+    /**
+     * Returns whether the files show that a node has run in this data directory. Needed for directories from earlier
+     * versions, which do not record their first use.
+     */
     public boolean showsUse() throws IOException {
         return Files.exists(DataLayout.live(storage))
                 || content.hasLog()
@@ -47,9 +50,10 @@ public final class RaftDirectory {
     }
 
     /**
-     * The missing part of a used directory, worded to follow "lacks".
+     * Describes what is missing from a previously used directory, as a phrase that follows "lacks", or returns empty if
+     * nothing is missing.
      *
-     * @param isMarked whether the version that used it records when the log may be empty
+     * @param isMarked true if the version that used the directory records when the log may be empty
      */
     public Optional<String> missing(boolean isMarked) throws IOException {
         String name = "'" + storage.relativize(group);
@@ -61,7 +65,7 @@ public final class RaftDirectory {
             return Optional.of(name + "/current/raft-meta' with the term and the vote");
         }
         if (content.hasLog()) {
-            return Optional.empty(); // whether it continues after the snapshot is checked once Ratis has read it
+            return Optional.empty(); // a gap after the snapshot is detected once Ratis has read the log
         }
         List<SnapshotDirectory> snapshots = content.snapshots();
         if (snapshots.isEmpty() && hasConfiguration() && !isReceivingItsFirstSnapshot()) {
@@ -79,14 +83,15 @@ public final class RaftDirectory {
     }
 
     /**
-     * Ratis stores the configuration with the first part of a snapshot, long before the last part. The directory of all
-     * snapshots is missing only while Ratis replaces it with a received one; then the data is in a directory beside it.
+     * Returns whether the node stopped while receiving its first snapshot. Ratis stores the configuration with the
+     * first chunk, long before the transfer completes. The snapshot root directory is missing only while Ratis replaces
+     * it with the received directory; the data is then in a sibling directory.
      */
     private boolean isReceivingItsFirstSnapshot() {
         return applied.allowsEmptyLog() && Files.isDirectory(DataLayout.snapshots(group));
     }
 
-    /** Prepares the directory for the first start of this version. When it returns, the term and the vote are on disk. */
+    /** Prepares the directory for this version's first startup. On return, the term and vote are on disk. */
     public void prepare() throws IOException {
         if (content.term().isEmpty() && !(VoteFileRepair.isIn(group) && showsUse())) {
             RaftStorageInitializer.writeEmpty(storage, UUID.fromString(clusterId));

@@ -18,12 +18,12 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * Creates Ratis's part of a data directory before its first start. A directory that begins with a snapshot has the term, the
- * members, the snapshot, and no log. For Ratis, it looks like a log that was deleted because the snapshot contains
- * everything.
+ * Creates the Ratis files in a data directory before the node's first startup. A directory initialized from a snapshot
+ * contains the term, the membership and the snapshot, but no log. To Ratis, the log appears to have been purged up to
+ * the snapshot.
  *
- * <p>The directories of all first members must have the same term and index. A leader's first entry follows these, and the
- * others accept it only if their own snapshot is at the same place.
+ * <p>The directories of all initial members must have the same term and index, because followers accept the leader's
+ * first entry only if it directly follows their snapshot.
  */
 public final class RaftStorageInitializer {
     /** The file that Ratis locks while it runs. */
@@ -37,10 +37,10 @@ public final class RaftStorageInitializer {
     }
 
     /**
-     * Writes everything that Ratis needs to the data directory {@code storage}, durably.
+     * Durably initializes the Raft storage in the data directory {@code storage} from a snapshot.
      *
-     * @param members the voters
-     * @param term of the entry with the index {@code index}, the last one in the snapshot
+     * @param members the initial voters
+     * @param term the term of the snapshot's last entry, which is at {@code index}
      */
     public static void write(
             Path storage, UUID clusterId, InitialMembers members, long term, long index, Snapshot snapshot)
@@ -56,7 +56,7 @@ public final class RaftStorageInitializer {
         sync(storage, group);
     }
 
-    /** Writes the term and the vote of a node that has not voted yet, durably. */
+    /** Durably initializes empty Raft storage, with term 0 and no vote. */
     static void writeEmpty(Path storage, UUID clusterId) throws IOException {
         Path group = DataLayout.group(storage, clusterId.toString());
         Files.createDirectories(group);
@@ -65,7 +65,10 @@ public final class RaftStorageInitializer {
         sync(storage, group);
     }
 
-    /** Each directory above the group may be the root of a volume, which has files of others. */
+    /**
+     * Syncs the Raft group directory recursively, and its parents non-recursively, because each parent may be a volume
+     * root that contains unrelated files.
+     */
     private static void sync(Path storage, Path group) throws IOException {
         DurableFile.syncAll(group);
         DurableFile.sync(DataLayout.raft(storage));

@@ -13,19 +13,22 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 
 /**
- * The bytes of a log segment. Ratis writes a header and then a frame for each entry: the length, the entry, and a checksum
- * of both. The rest of the file is zero. A segment has a few MiB, or one large entry, so it is read as a whole. The next one is
- * read into the same memory, which is much faster.
+ * Holds one Ratis log segment in memory, and parses its frames. A segment consists of a header, one frame per entry
+ * (the length, the entry, and a checksum of both), and zero padding. A segment holds only a few MiB or one large entry,
+ * so it is read whole. The buffer is reused for the next segment, which is much faster.
  */
 final class SegmentBytes {
     static final int CHECKSUM_BYTES = Integer.BYTES;
 
-    /** No setting allows a larger entry; a higher length is damaged. */
+    /** An entry size that no setting can exceed, so a greater frame length indicates corruption. */
     private static final int ENTRY_MAX = 1 << 30;
 
     private static final int VARINT_BYTES_MAX = 10;
 
-    /** The first fields of an entry. The term is at least 1; an index of 0 is left out. */
+    /**
+     * The protobuf tags of an entry's first two fields. The term is at least 1 and thus always present; an index of 0
+     * is omitted.
+     */
     private static final int TERM_TAG = 1 << 3;
 
     private static final int INDEX_TAG = 2 << 3;
@@ -36,7 +39,7 @@ final class SegmentBytes {
     private byte[] bytes = {};
     private int size;
 
-    /** Reads another segment instead of the previous one. */
+    /** Loads a segment file, replacing the buffer's previous content. */
     void read(Path file) throws IOException {
         size = Math.toIntExact(Files.size(file));
         if (size > bytes.length) {
@@ -53,13 +56,12 @@ final class SegmentBytes {
     }
 
     /**
-     * An intact entry.
+     * The location of an intact log entry within the segment.
      *
-     * @param from its first byte, after its length
-     * @param to the end, before its checksum
+     * @param from the offset of the entry's first byte, after the length prefix
+     * @param to the exclusive end offset, where the checksum starts
      */
     record Entry(LogPosition place, int from, int to) {
-        /** The position of the next frame. */
         int next() {
             return to + CHECKSUM_BYTES;
         }
@@ -77,7 +79,7 @@ final class SegmentBytes {
         return headerMatch() == headerBytes();
     }
 
-    /** Whether the file has at most a part of the header. */
+    /** Returns whether the segment contains only zeros after a complete or partial header. */
     boolean isUnused() {
         return isZero(headerMatch(), size());
     }
@@ -95,7 +97,7 @@ final class SegmentBytes {
         return true;
     }
 
-    /** The position after the last byte that is not zero. */
+    /** Returns the offset after the last non-zero byte. */
     int endOfWritten() {
         int end = size();
         while (end > 0 && bytes[end - 1] == 0) {
@@ -104,13 +106,18 @@ final class SegmentBytes {
         return end;
     }
 
-    /** The end of the frame at {@code at} by its length, possibly after the end of the file; -1 if the length is invalid. */
+    /**
+     * Returns a frame's end offset according to its length prefix, or -1 if the length is invalid. The result may lie
+     * beyond the end of the file.
+     */
     long endOfFrame(int at) {
         long length = varint(at);
         return length < 1 || length > ENTRY_MAX ? -1 : at + bytesOf(length) + length + CHECKSUM_BYTES;
     }
 
-    /** The entry whose frame begins at {@code at}; empty if there is none, or its checksum is wrong. */
+    /**
+     * Returns the entry whose frame starts at the given offset, or empty if the frame is invalid or fails its checksum.
+     */
     Optional<Entry> entryAt(int at) {
         long end = endOfFrame(at);
         if (end < 0 || end > size()) {
@@ -127,7 +134,7 @@ final class SegmentBytes {
         return Optional.of(new Entry(new LogPosition(term, index), from, to));
     }
 
-    /** The first intact entry whose frame begins after {@code at}. */
+    /** Returns the first intact entry whose frame starts after the given offset, if any. */
     Optional<Entry> entryBehind(int at) {
         int written = endOfWritten();
         for (int next = at + 1; next < written; next++) {
@@ -139,14 +146,17 @@ final class SegmentBytes {
         return Optional.empty();
     }
 
-    /** The bits in which the checksum at {@code to} differs from that of the bytes before it. */
+    /** Returns the XOR of the checksum computed over a byte range and the checksum stored right after the range. */
     int checksumDifference(int from, int to) {
         checksum.reset();
         checksum.update(bytes, from, to - from);
         return (int) checksum.getValue() ^ storedChecksum(to);
     }
 
-    /** Whether the frame at {@code at} would be intact if its length said that it ends at {@code end}. */
+    /**
+     * Returns whether a frame would pass its checksum if its length prefix were corrected to make the frame end at
+     * {@code end}.
+     */
     boolean isWholeWithEnd(int at, int end) {
         for (int lengthBytes = 1; lengthBytes <= bytesOf(ENTRY_MAX); lengthBytes++) {
             int length = end - CHECKSUM_BYTES - lengthBytes - at;
@@ -170,7 +180,10 @@ final class SegmentBytes {
         return ByteBuffer.wrap(bytes).getInt(at);
     }
 
-    /** A protobuf varint; -1 if it does not end. Bytes after the end of the file count as zero. */
+    /**
+     * Reads a protobuf varint, or returns -1 if the varint is unterminated. Bytes beyond the end of the file count as
+     * zero.
+     */
     private long varint(int at) {
         long value = 0;
         for (int i = 0; i < VARINT_BYTES_MAX; i++) {

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last applied configuration in the data directory of a stopped node: Ratis's file {@code raft-meta.conf}, or its {@link
- * ConfigurationCopy}. If Ratis 3.3.0 cannot read its file, it silently uses the members that the cluster began with. A node
- * that began alone would then lead a second cluster.
+ * Reads and repairs the last applied Raft configuration in a stopped node's data directory: the Ratis file
+ * {@code raft-meta.conf}, and its {@link ConfigurationCopy}. If Ratis 3.3.0 cannot read its file, it silently reverts
+ * to the initial members. A node that bootstrapped alone would then lead a second cluster.
  */
 public final class StoredConfiguration {
     public static final String NAME = "raft-meta.conf";
@@ -31,12 +31,12 @@ public final class StoredConfiguration {
 
     private StoredConfiguration() {}
 
-    /** The members; empty if no intact file has them. */
+    /** Returns the membership stored in a data directory, or empty if no intact configuration file exists. */
     public static Optional<ClusterConfiguration> read(Path storage, String clusterId) throws IOException {
         return clusterId.isEmpty() ? Optional.empty() : read(DataLayout.group(storage, clusterId));
     }
 
-    /** The same for Ratis's directory of a cluster. */
+    /** Returns the membership stored in a Raft group directory, or empty if no intact configuration file exists. */
     static Optional<ClusterConfiguration> read(Path group) throws IOException {
         Path current = DataLayout.current(group);
         return newest(entryIn(current.resolve(NAME)), entryIn(current.resolve(ConfigurationCopy.NAME)))
@@ -44,9 +44,9 @@ public final class StoredConfiguration {
     }
 
     /**
-     * Gives both files the newest members before Ratis starts. The log must be intact.
+     * Brings {@code raft-meta.conf} and its copy up to date before Ratis starts. The log must be intact.
      *
-     * @throws IOException if the members are lost; the message says what to do
+     * @throws IOException if the membership is lost; the message gives the remedy
      */
     public static void restore(Path storage, String clusterId, Member self) throws IOException {
         Path current = DataLayout.current(DataLayout.group(storage, clusterId));
@@ -56,7 +56,7 @@ public final class StoredConfiguration {
         Optional<LogEntryProto> own = entryIn(file);
         Optional<LogEntryProto> copy = entryIn(copyFile);
         Optional<LogEntryProto> newest = newest(own, copy);
-        if (own.isEmpty() || copy.isEmpty()) { // earlier versions keep no copy, and do not update one
+        if (own.isEmpty() || copy.isEmpty()) { // earlier versions neither create nor update the copy
             newest = newest(newest, raft.lastAppliedConfigurationInLog());
         }
         if (newest.isEmpty()) {
@@ -78,7 +78,7 @@ public final class StoredConfiguration {
         }
     }
 
-    /** Deletes both files. */
+    /** Deletes {@code raft-meta.conf} and its copy. */
     public static void delete(Path group) throws IOException {
         Files.deleteIfExists(DataLayout.current(group).resolve(ConfigurationCopy.NAME));
         Files.deleteIfExists(DataLayout.current(group).resolve(NAME));
@@ -88,7 +88,7 @@ public final class StoredConfiguration {
         return Stream.concat(one.stream(), other.stream()).max(BY_INDEX);
     }
 
-    /** Empty if the file is missing, empty or damaged. */
+    /** Returns the configuration entry in a file, or empty if the file is missing, empty or corrupt. */
     private static Optional<LogEntryProto> entryIn(Path file) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();

@@ -1,25 +1,27 @@
 package dev.quorumgate.cluster.raft.logfile;
 
 /**
- * Distinguishes an entry that was never completely on disk from a damaged one. Both have a wrong checksum.
+ * Distinguishes a torn (partially written) log entry from a corrupt entry. Both fail their checksum.
  *
- * <p>A disk writes whole sectors. If the power fails during a write, the missing sectors are still zero, because Ratis had
- * filled the file in advance. Such an entry was not acknowledged, because the disk had not confirmed it yet. An entry
- * without a missing sector was complete, so any error in it appeared later.
+ * <p>A disk writes whole sectors. If the power fails during a write, the unwritten sectors remain zero, because Ratis
+ * preallocates the file. A torn entry was never acknowledged, because its sync had not completed. An entry without a
+ * missing sector was written completely, so any error in it arose later.
  *
- * <p>The two cannot always be distinguished. An entry with a missing sector and intact entries after it counts as damage, so
- * the operator decides: a disk that reorders its writes may leave it, but also a sector that was lost later. Two cases count
- * as an unfinished write, although they may be damage: a last entry with a sector of zeros, and a file that someone
- * truncated within its last entry.
+ * <p>Some cases are ambiguous. A missing sector followed by intact entries counts as corruption, so that the operator
+ * decides: the cause may be reordered disk writes, or a sector that was lost later. Two cases count as torn although
+ * they may be corruption: a last entry with a zeroed sector, and a file that was truncated within its last entry.
  */
 final class TornEntry {
     /** The smallest unit that any disk writes. */
     private static final int SECTOR = 512;
 
-    /** The written data ends at the missing sector. Entries have no longer runs of zeros than the numbers in them. */
+    /**
+     * The number of bytes before a missing sector that must not all be zero. A torn write has data right up to the
+     * missing sector, and zero runs within an entry are no longer than its numeric fields.
+     */
     private static final int ZEROS_MAX = 16;
 
-    /** The polynomial of CRC-32C, with the lowest bit first. */
+    /** The CRC-32C polynomial, least significant bit first. */
     private static final int POLYNOMIAL = 0x82F63B78;
 
     private final SegmentBytes bytes;
@@ -30,7 +32,7 @@ final class TornEntry {
         this.at = at;
     }
 
-    /** Whether the damaged frame at {@code at} was never completely on disk and is the last one. */
+    /** Returns whether the invalid frame at the given offset is partially written and is the segment's last frame. */
     static boolean isAt(SegmentBytes bytes, int at) {
         TornEntry entry = new TornEntry(bytes, at);
         int written = bytes.endOfWritten();
@@ -62,7 +64,10 @@ final class TornEntry {
         return (position / SECTOR + 1) * SECTOR;
     }
 
-    /** The last bytes of the checksum may be zero. */
+    /**
+     * Returns whether only the frame's length prefix is corrupt. Tries several end offsets, because the checksum may
+     * end in zero bytes.
+     */
     private boolean isWholeButForItsLength(int written) {
         int last = Math.min(written + SegmentBytes.CHECKSUM_BYTES, bytes.size());
         for (int end = written; end <= last; end++) {
@@ -73,7 +78,10 @@ final class TornEntry {
         return false;
     }
 
-    /** The effect of a flipped bit on the checksum depends only on the number of bits after it. */
+    /**
+     * Returns whether a single flipped bit explains the checksum mismatch. A flipped bit's effect on the checksum
+     * depends only on the number of bits after it.
+     */
     private boolean isWholeButForOneBit() {
         long end = bytes.endOfFrame(at);
         if (end < 0 || end > bytes.size()) {

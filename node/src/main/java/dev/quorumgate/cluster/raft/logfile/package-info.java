@@ -1,4 +1,4 @@
-/** Reads, checks and prepares the files of Ratis while it does not run. */
+/** Reads, validates and prepares the Ratis files while Ratis is not running. */
 @NullMarked
 package dev.quorumgate.cluster.raft.logfile;
 

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class CatchUpReporter {
     private static final long PAUSE_MILLIS = 250;
 
-    /** Without progress, an entry is appended after this many reports. */
+    /** The number of consecutive reports without progress after which an empty log entry is appended. */
     private static final int REPORTS_WITHOUT_PROGRESS = 4;
 
     private final RatisDivision division;
@@ -29,9 +29,11 @@ final class CatchUpReporter {
     private int reportsWithoutProgress;
 
     /**
-     * @param from the members before the change
-     * @param added the member that has to receive the log first
-     * @param changed the change in progress
+     * Creates a reporter for one membership change.
+     *
+     * @param from the configuration before the change
+     * @param added the new member that must catch up first, if any
+     * @param changed completes when the change finishes
      */
     CatchUpReporter(
             RatisDivision division,
@@ -60,8 +62,9 @@ final class CatchUpReporter {
     }
 
     /**
-     * Appends an entry if nothing else is written. The leader of Ratis learns the last log index of a member only from its answers to
-     * entries. A new member that already has all entries would never send one, and the change would never end.
+     * Appends an empty entry if the new member makes no progress. A Ratis leader learns a member's last log index only
+     * from its responses to entries. Without writes, an up-to-date new member would never send a response, and the
+     * change would never complete.
      */
     private void appendIfStalled(ChangeProgress now) {
         boolean isStalled = now.phase() == ChangeProgress.Phase.CATCHING_UP && now.memberIndex() == heldBefore;
@@ -69,7 +72,7 @@ final class CatchUpReporter {
         heldBefore = now.memberIndex();
         if (added.isPresent() && reportsWithoutProgress >= REPORTS_WITHOUT_PROGRESS) {
             reportsWithoutProgress = 0;
-            Futures.whenDone(markers.append(), (index, failure) -> {}); // the next report tries again
+            Futures.whenDone(markers.append(), (index, failure) -> {}); // a later report retries
         }
     }
 

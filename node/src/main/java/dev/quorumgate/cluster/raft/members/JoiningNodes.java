@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The leader's list of nodes that wait to be added. Such a node asks about once a second and leaves the list when it stops
- * asking, so the list is not stored. Thread-safe.
+ * The leader's list of nodes that are waiting to be added to the cluster. A joining node repeats its request about once
+ * a second, and expires when its requests stop, so the list is not persisted. Thread-safe.
  */
 public final class JoiningNodes {
     private static final Duration KEPT_FOR = Duration.ofSeconds(10);
@@ -38,9 +38,9 @@ public final class JoiningNodes {
     }
 
     /**
-     * Adds a node to the list, unless it is a member or cannot become one.
+     * Registers a node as waiting to join, unless it is already a member or is ineligible.
      *
-     * @throws IllegalArgumentException if the request has an invalid id
+     * @throws IllegalArgumentException if the request has an invalid node ID
      */
     public synchronized JoinReply join(JoinRequest request) {
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
@@ -58,7 +58,7 @@ public final class JoiningNodes {
                     + ", and the log may contain format " + LogFormat.NEWEST + "; upgrade it");
         }
         removeSilent();
-        // A node that was restarted has the same address and a new id.
+        // A restarted node has the same address and a new ID.
         nodes.values().removeIf(other -> other.node().toString().equals(node.toString()));
         if (nodes.size() >= COUNT_MAX && !nodes.containsKey(node.id())) {
             return refusal(COUNT_MAX + " other nodes are waiting to be added; stop some of them");
@@ -78,7 +78,10 @@ public final class JoiningNodes {
         return JoinReply.newBuilder().setRefused(reason).build();
     }
 
-    /** A node that has moved may already have lost its old place, if its replacement was interrupted. */
+    /**
+     * Returns the CLI command that adds a joining node. If the replacement of a moved node was interrupted, its old ID
+     * may already have been removed.
+     */
     private static String commandToAdd(Member node, Optional<NodeId> previousId, ClusterConfiguration now) {
         String command =
                 "quorumgate " + JoiningNode.commandFor(node, previousId.isPresent() ? List.of(node) : now.all());

@@ -39,7 +39,10 @@ public final class LeadershipTransfer implements AutoCloseable {
     private static final Duration AT_STOP = Duration.ofSeconds(2);
     private static final Duration NEW_TERM_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Ratis refuses every write until the other node leads or this time is over. */
+    /**
+     * The time limit for a transfer. Ratis rejects all writes until the target becomes the leader or the transfer times
+     * out.
+     */
     private static final Duration WITHOUT_WRITES_MAX = Duration.ofSeconds(3);
 
     private static final long CHECK_MILLIS = 20;
@@ -57,9 +60,10 @@ public final class LeadershipTransfer implements AutoCloseable {
     }
 
     /**
-     * Begins a new term, under another leader if that is possible. A failure is logged.
+     * Starts a new Raft term, under another leader if possible. Failures are logged.
      *
-     * @param isChanging whether a membership change is in progress, during which Ratis refuses a transfer to a given member
+     * @param isChanging true if a membership change is in progress, during which Ratis rejects a transfer to a specific
+     *     member
      */
     public void beginNewTerm(boolean isChanging) {
         boolean mustStepDown = isChanging || division.voters().size() == 1;
@@ -71,7 +75,7 @@ public final class LeadershipTransfer implements AutoCloseable {
                 });
     }
 
-    /** Transfers leadership to the voter that has most of the log; completes as {@link #transfer}. */
+    /** Transfers leadership to the most up-to-date voter. The future completes as for {@link #transfer}. */
     private CompletableFuture<Member> transferToNext(Duration timeout) {
         return candidates().stream()
                 .findFirst()
@@ -80,12 +84,17 @@ public final class LeadershipTransfer implements AutoCloseable {
                         new NodeException("there is no other voter that could become the leader")));
     }
 
-    /** Makes this node step down, so that the voters elect a leader; completes as {@link #transfer}. They may elect this node again. */
+    /**
+     * Steps down to force an election, which this node may win again. The future completes as for {@link #transfer}.
+     */
     public CompletableFuture<Member> stepDown(Duration timeout) {
         return transfer(null, timeout);
     }
 
-    /** If this node leads, tries one voter after the other until one of them is the leader. Blocks. */
+    /**
+     * Hands over leadership before shutdown if this node is the leader, trying each voter until a transfer succeeds.
+     * Blocks the calling thread.
+     */
     public void transferAtStop() {
         for (NodeId next : candidates()) {
             if (!division.isReadyLeader()) {
@@ -109,7 +118,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         thread.close();
     }
 
-    /** The other voters. Those come first that have most of the log and answered last. */
+    /** Returns the other voters, ordered by replication lag and then by the time since their last response. */
     private List<NodeId> candidates() {
         List<NodeId> voters = division.voters().stream().map(Member::id).toList();
         return division.followers().stream()
@@ -122,9 +131,9 @@ public final class LeadershipTransfer implements AutoCloseable {
     /**
      * Transfers leadership to a voter.
      *
-     * @param to the voter; null to step down
-     * @return the new leader; completes exceptionally with {@link NotLeaderException}, {@link NoQuorumException} or {@link
-     *     NodeException}
+     * @param to the target voter, or null to step down
+     * @return the new leader; completes exceptionally with {@link NotLeaderException}, {@link NoQuorumException} or
+     *     {@link NodeException}
      */
     public CompletableFuture<Member> transfer(@Nullable NodeId to, Duration timeout) {
         if (!division.isReadyLeader()) {
@@ -133,7 +142,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         if (division.self().equals(to)) {
             return CompletableFuture.completedFuture(division.leader().orElseThrow());
         }
-        // A write during a slow election would outdate the log of the new leader, and cause a second election.
+        // A write during a slow election would leave the new leader's log behind, and cause a second election.
         Duration forVotes = voting.length();
         long deadline = System.nanoTime() + timeout.plus(forVotes).toNanos();
         TransferLeadershipRequest request = new TransferLeadershipRequest(
@@ -146,7 +155,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         CompletableFuture<Member> done = new CompletableFuture<>();
         Futures.whenDone(submit(request), (reply, failure) -> {
             Throwable cause = reply == null ? failure : reply.getException();
-            // Ratis sometimes reports a timeout long after the other node has begun to lead.
+            // Ratis sometimes reports a timeout long after the target has become the leader.
             if (cause == null || (to != null && isLeader(to))) {
                 awaitLeader(to, deadline, done);
             } else {
@@ -159,7 +168,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         return done;
     }
 
-    /** Only an election ends a {@link StuckTransferDetector}. */
+    /** Steps down, because only an election ends a stuck transfer (see {@link StuckTransferDetector}). */
     private void endFailedTransfer(NodeId to) {
         logger.warn(
                 "the transfer of leadership to {} failed; this node steps down, so that a leader is elected again",
@@ -175,7 +184,10 @@ public final class LeadershipTransfer implements AutoCloseable {
         }
     }
 
-    /** Waits until this node knows the new leader. After a step-down that may be this node. */
+    /**
+     * Polls until this node knows the new leader or the deadline passes. After a step-down, the new leader may be this
+     * node.
+     */
     private void awaitLeader(@Nullable NodeId wanted, long deadline, CompletableFuture<Member> done) {
         Optional<Member> leader = division.leader();
         if (leader.isPresent() && (wanted == null || isLeader(wanted))) {

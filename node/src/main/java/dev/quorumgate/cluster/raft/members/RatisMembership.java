@@ -36,11 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the members, one change at a time. It always compares and sets both lists as a whole, because Ratis's method to
- * add a single member drops all members without a vote.
+ * Performs membership changes, one at a time. Always compares and sets the complete voter and non-voter lists, because
+ * the Ratis operation that adds a single member drops all non-voters.
  *
- * <p>A change gives one member a vote, or takes one away, but never both. If a new leader of Ratis is elected during a
- * change, it forgets that the old majority must still agree. That is harmless only if the majorities overlap.
+ * <p>A change adds or removes at most one voter, never both. A Ratis leader elected during a change no longer requires
+ * the old quorum, which is safe only if the old and new quorums overlap.
  */
 public final class RatisMembership implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RatisMembership.class);
@@ -58,10 +58,10 @@ public final class RatisMembership implements AutoCloseable {
     private final AtomicReference<@Nullable Change> underWay = new AtomicReference<>();
 
     /**
-     * A change in progress.
+     * A membership change in progress.
      *
-     * @param why the reason that the caller gave
-     * @param added the new member, which has to receive the log first
+     * @param why the caller's reason for the change
+     * @param added the new member that must catch up first, if any
      */
     private record Change(String why, Optional<Member> added) {}
 
@@ -76,12 +76,12 @@ public final class RatisMembership implements AutoCloseable {
         return underWay.get() != null;
     }
 
-    /** The new member that is receiving the log. */
+    /** Returns the ID of the member that the current membership change adds, if any. */
     public Optional<NodeId> beingAdded() {
         return Optional.ofNullable(underWay.get()).flatMap(Change::added).map(Member::id);
     }
 
-    /** Like {@link dev.quorumgate.cluster.model.Membership#change}. */
+    /** Changes the cluster membership, as specified by {@link dev.quorumgate.cluster.model.Membership#change}. */
     public CompletableFuture<Long> change(
             ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
         if (!division.isReadyLeader()) {
@@ -177,7 +177,7 @@ public final class RatisMembership implements AutoCloseable {
                 : new NodeException(reason);
     }
 
-    /** Ratis stops sending entries to removed members before they can learn about it. */
+    /** Notifies removed members, because Ratis stops replicating to them before they can learn of their removal. */
     private void notifyRemoved(ClusterConfiguration from, ClusterConfiguration to, long index) {
         for (Member member : from.all()) {
             if (to.all().stream().noneMatch(other -> other.id().equals(member.id()))) {

@@ -20,18 +20,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that this node was removed from the cluster. Ratis does not report that: a removed voter learns it only when it asks for votes,
- * a member without a vote never does, and a removed leader just stops. So the leader notifies a removed member, and a node asks the
- * other members when it hears from no leader or when Ratis has stopped. Their answers count only if they are from a committed
- * configuration.
+ * Detects that this node was removed from the cluster. Ratis does not report removals: a removed voter finds out only
+ * when it requests votes, a non-voter never does, and a removed leader just stops. The leader therefore notifies a
+ * removed member, and a node polls the other members when it loses contact with the leader or when Ratis stops. Only
+ * responses based on a committed configuration count.
  */
 public final class RemovalDetector implements NodeFaults {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SILENCE = Duration.ofSeconds(5);
-    /** How often the other members are asked after a report of a removal, before that report is ignored. */
+    /**
+     * How many times the other members are polled to confirm a removal notification before the notification is ignored.
+     */
     private static final int QUESTIONS = 30;
 
-    /** How often the members are asked whether Ratis stopped because of a removal. */
+    /** How many times the other members are polled to find out whether Ratis stopped because of a removal. */
     private static final int LAST_QUESTIONS = 4;
 
     private static final Duration LAST_PAUSE = Duration.ofMillis(500);
@@ -48,7 +50,11 @@ public final class RemovalDetector implements NodeFaults {
     private final AtomicInteger questionsLeft = new AtomicInteger();
     private long heardNanos = System.nanoTime();
 
-    /** @param faults receives the removal, and all other faults that are reported here */
+    /**
+     * Creates the detector.
+     *
+     * @param faults receives a confirmed removal, and all other faults reported to the detector
+     */
     public RemovalDetector(String clusterId, RaftSettings settings, PeerLink link, NodeFaults faults) {
         this.clusterId = clusterId;
         this.storage = settings.storage();
@@ -57,12 +63,15 @@ public final class RemovalDetector implements NodeFaults {
         this.faults = faults;
     }
 
-    /** Begins to watch, once Ratis is running. */
+    /** Starts monitoring for a removal. Call once Ratis is running. */
     public void begin(RatisDivision started) {
         division.set(started);
     }
 
-    /** Called about once a second, by one thread. */
+    /**
+     * Polls the other members if the leader is unresponsive or a removal notification is unconfirmed. Call about once a
+     * second, from a single thread.
+     */
     public void check() {
         RatisDivision now = division.get();
         hasBeenMember |= now != null && now.isMember();
@@ -74,14 +83,17 @@ public final class RemovalDetector implements NodeFaults {
         }
     }
 
-    /** A member without a vote keeps the last leader that it knows, even if that one is silent. */
+    /**
+     * Returns whether this node has heard from the leader recently. Knowing a leader is not enough, because a non-voter
+     * keeps its last leader even if that leader is unresponsive.
+     */
     private static boolean hearsLeader(RatisDivision division) {
         return division.leaderSilence()
                 .filter(silence -> silence.compareTo(SILENCE) < 0)
                 .isPresent();
     }
 
-    /** Another node reports that this node was removed. The other members have to confirm it. */
+    /** Handles a notification that this node was removed, by asking the other members for confirmation. */
     public void check(String by) {
         suspect = by;
         questionsLeft.set(QUESTIONS);
@@ -101,8 +113,9 @@ public final class RemovalDetector implements NodeFaults {
     }
 
     /**
-     * Ratis has stopped, or there is another fault. Ratis also stops for a removal that was never committed, so the other members have to
-     * confirm it. If none of them does, the node asks again at its next start.
+     * Forwards a fault, after checking whether a removal caused Ratis to stop. Ratis also stops for an uncommitted
+     * removal, so another member must confirm the removal. Without confirmation, the node asks again at its next
+     * startup.
      */
     @Override
     public void report(Fault fault, String detail) {
@@ -141,7 +154,10 @@ public final class RemovalDetector implements NodeFaults {
                         + "' is kept. To rejoin, give it an empty --storage.path and start it with --cluster.join=HOST:ADMINPORT of a member");
     }
 
-    /** The log index of a later, committed configuration without this node; empty for none. */
+    /**
+     * Looks up the log index of a later committed configuration that excludes this node. The result is empty if no
+     * removal is confirmed.
+     */
     private CompletableFuture<Optional<Long>> removedAt() {
         RatisDivision now = division.get();
         if (now == null) {

@@ -1,4 +1,4 @@
-/** Changes the members, and transfers leadership. */
+/** Cluster membership changes and leadership transfer. */
 @NullMarked
 package dev.quorumgate.cluster.raft.members;
 

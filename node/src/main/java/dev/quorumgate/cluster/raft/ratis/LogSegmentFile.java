@@ -11,22 +11,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A file of Ratis's log, parsed from its name.
+ * A Ratis log segment file, with the index range parsed from its name.
  *
- * @param first index of its first entry
- * @param last index of its last entry; the largest possible number while the segment is open, which means that it is still
- *     written
+ * @param first the index of the first entry
+ * @param last the index of the last entry, or {@link Long#MAX_VALUE} if the segment is open (still being written)
  */
 public record LogSegmentFile(Path path, long first, long last) implements Comparable<LogSegmentFile> {
     private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
 
-    /** Ratis also reads files with any suffix after that. */
+    /** Matches the file name of an open segment. Like Ratis, it accepts any file extension. */
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)(\\..*)?");
 
     private static final Comparator<LogSegmentFile> ORDER =
             Comparator.comparingLong(LogSegmentFile::first).thenComparingLong(LogSegmentFile::last);
 
-    /** Empty for other files. */
+    /** Parses a segment file name, or returns empty if the file is not a log segment. */
     static Optional<LogSegmentFile> of(Path path) {
         String name = path.getFileName().toString();
         Matcher closed = CLOSED.matcher(name);
@@ -40,14 +39,14 @@ public record LogSegmentFile(Path path, long first, long last) implements Compar
                 : Optional.empty();
     }
 
-    /** Returns the segments in a directory, the oldest one first. */
+    /** Returns the log segments in a directory, oldest first. */
     public static List<LogSegmentFile> in(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.flatMap(file -> of(file).stream()).sorted().toList();
         }
     }
 
-    /** The path of a closed segment that ends with the entry {@code end}. */
+    /** Returns the path that this segment would have if it were closed at the given log index. */
     public Path endingWith(long end) {
         return path.resolveSibling("log_" + first + "-" + end);
     }

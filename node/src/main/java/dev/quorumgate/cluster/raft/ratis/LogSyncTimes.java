@@ -10,18 +10,18 @@ import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
 import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
-/** The times that the disk needs to confirm writes of the log. Ratis measures them in its own registry. */
+/** Fsync latency statistics for the Raft log, read from the Ratis metric registry. */
 public record LogSyncTimes(long count, Duration median, Duration p99, SuspendAwareInstant taken) {
     static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO, SuspendAwareInstant.now());
 
-    /** Quantiles also change without writes, as old samples lose their weight. */
+    /** How long the statistics are cached. Quantiles change even without writes, as old samples decay. */
     private static final Duration KEPT = Duration.ofSeconds(10);
 
     /**
-     * Returns the current times, which are these if they are recent and nothing was written since. Quantiles are too expensive for an idle
-     * node to compute several times a second.
+     * Returns current statistics, reusing this instance if it is recent and the log has not been synced since.
+     * Quantiles are too expensive for an idle node to compute several times a second.
      *
-     * @param member Ratis's name of this node in the group
+     * @param member this node's Ratis group member ID
      */
     LogSyncTimes updated(String member) {
         return timer(member)

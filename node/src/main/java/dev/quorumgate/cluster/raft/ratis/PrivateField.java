@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.ratis;
 
 import java.lang.reflect.Field;
 
-/** Reads or sets a field of Ratis that has no accessor. */
+/** Uses reflection to read or write Ratis fields that have no accessor. */
 public final class PrivateField {
     private PrivateField() {}
 
@@ -14,7 +14,7 @@ public final class PrivateField {
         }
     }
 
-    /** Sets a field that this class declares. */
+    /** Sets the named field, which {@code type} declares, on {@code owner}. */
     public static void set(Class<?> type, Object owner, String name, Object value) {
         try {
             field(type, name).set(owner, value);

@@ -39,7 +39,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 
-/** The Raft group of this node in Ratis. Thread-safe. */
+/** Wraps this node's Ratis division, which is the local member of the Raft group. Thread-safe. */
 public final class RatisDivision implements Leadership, LeaderLog {
     private volatile LogSyncTimes syncTimes = LogSyncTimes.NONE;
     private final RaftServer server;
@@ -60,7 +60,9 @@ public final class RatisDivision implements Leadership, LeaderLog {
         return division.getId();
     }
 
-    /** Whether Ratis is running. The role does not show that: a closed division keeps its last one. */
+    /**
+     * Returns whether Ratis is running. The Raft role is no indication, because a closed division keeps its last role.
+     */
     public boolean isRunning() {
         return server.getLifeCycleState() == LifeCycle.State.RUNNING
                 && info().getLifeCycleState() == LifeCycle.State.RUNNING
@@ -87,7 +89,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
         return division.getRaftLog().getLastCommittedIndex();
     }
 
-    /** The last log index that is on this node's disk. */
+    /** Returns the last log index that Ratis reports as flushed to the local disk. */
     public long flushedIndex() {
         return division.getRaftLog().getFlushIndex();
     }
@@ -96,12 +98,12 @@ public final class RatisDivision implements Leadership, LeaderLog {
         return isRunning() ? Optional.of(term()) : Optional.empty();
     }
 
-    /** Like {@link #leader}, but without a leader while this node does not take part. */
+    /** Returns the {@linkplain #leader known leader}, or empty if Ratis is not running. */
     public Optional<Member> leaderIfRunning() {
         return isRunning() ? leader() : Optional.empty();
     }
 
-    /** The leader according to this node, which may be the node itself. */
+    /** Returns the leader known to this node, which may be the node itself. */
     public Optional<Member> leader() {
         RaftPeerId leader = info().getLeaderId();
         RaftPeer peer = leader == null ? null : raftConfiguration().getPeer(leader);
@@ -139,7 +141,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
                     .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.entry())))
                     .setType(RaftClientRequest.writeRequestType())
                     .build();
-            // The server would pass the request to a pool of threads, and wait for it.
+            // Bypass the server, which would hand the request to a thread pool and wait.
             return ((RaftClientAsynchronousProtocol) division)
                     .submitClientRequestAsync(request)
                     .thenCompose(RatisDivision::logIndex);
@@ -154,7 +156,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
                 : CompletableFuture.failedFuture(reply.getException());
     }
 
-    /** The lowest commit index of this node and the members from which it has heard. */
+    /** Returns the lowest commit index among this node and the members that it has heard from. */
     public long lowestCommitIndex() {
         return division.getCommitInfos().stream()
                 .mapToLong(CommitInfoProto::getCommitIndex)
@@ -166,7 +168,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
         return info().getLastAppliedIndex();
     }
 
-    /** Deletes the segments of the log that end at {@code index} or earlier. */
+    /** Deletes the log segments that end at or before {@code index}. */
     public CompletableFuture<Long> forgetLog(long index) {
         return division.getRaftLog().purge(index);
     }
@@ -183,7 +185,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
                 members());
     }
 
-    /** The newest configuration in the log, which may not be committed yet. */
+    /** Returns the newest configuration in the log, which may not be committed yet. */
     public ClusterConfiguration members() {
         RaftConfiguration now = raftConfiguration();
         return new ClusterConfiguration(
@@ -193,19 +195,22 @@ public final class RatisDivision implements Leadership, LeaderLog {
                 previousVoters());
     }
 
-    /** Whether no membership change is in progress. */
+    /** Returns true unless a membership change is in progress. */
     public boolean isStable() {
         return raftConfiguration().getPreviousPeers().isEmpty()
                 && raftConfiguration().getPreviousPeers(RaftPeerRole.LISTENER).isEmpty();
     }
 
-    /** Whether this node is a member by a committed configuration and no membership change is in progress. */
+    /** Returns whether a committed configuration includes this node and no membership change is in progress. */
     public boolean isMember() {
         ClusterConfiguration members = members();
         return isStable() && members.index() >= 0 && members.index() <= commitIndex() && members.has(self());
     }
 
-    /** Whether a node is a member by the newest configuration, if that is committed. */
+    /**
+     * Returns whether the newest configuration includes the given node, or empty if that configuration is uncommitted
+     * or transitional.
+     */
     public Optional<IsMemberReply> isMember(NodeId id) {
         ClusterConfiguration members = members();
         return isStable() && members.index() >= 0 && members.index() <= commitIndex()
@@ -216,7 +221,10 @@ public final class RatisDivision implements Leadership, LeaderLog {
                 : Optional.empty();
     }
 
-    /** The time since this node last heard from the leader; zero if it leads, empty if it knows no leader. */
+    /**
+     * Returns the time since this node last heard from the leader: zero on the leader itself, and empty if no leader is
+     * known.
+     */
     public Optional<Duration> leaderSilence() {
         if (leader().isEmpty()) {
             return Optional.empty();
@@ -229,18 +237,18 @@ public final class RatisDivision implements Leadership, LeaderLog {
                         : Duration.ZERO);
     }
 
-    /** Whether Ratis has started and waits until other members add this node. */
+    /** Returns whether Ratis has started and is waiting for this node to be added to the cluster. */
     public boolean isStarting() {
         return info().getLifeCycleState() == LifeCycle.State.STARTING;
     }
 
-    /** The last index in the log; -1 for none. */
+    /** Returns the last log index, or -1 if the log is empty. */
     public long lastIndex() {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         return last == null ? -1 : last.getIndex();
     }
 
-    /** The other members as this node sees them; empty unless it leads. */
+    /** Returns the replication status of the other members, or an empty list unless this node is the leader. */
     public List<Follower> followers() {
         if (!isReadyLeader()) {
             return List.of();
@@ -248,7 +256,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
         List<ServerRpcProto> members = info().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
         long[] held = info().getFollowerMatchIndices();
         if (members.size() != held.length) {
-            return List.of(); // the members are just being changed; otherwise both lists have the same order
+            return List.of(); // the membership is changing; otherwise both lists have the same order
         }
         long last = lastIndex();
         List<Follower> followers = new ArrayList<>();
@@ -263,8 +271,9 @@ public final class RatisDivision implements Leadership, LeaderLog {
     }
 
     /**
-     * The other members, each with whether Ratis has not heard from it for this time although it should. A leader hears from
-     * all others, and the others hear from the leader.
+     * Maps each other member to true if Ratis has lost contact for longer than {@code timeout}. The leader evaluates
+     * each member separately. Other nodes hear only from the leader, so that contact determines the value for all
+     * members.
      */
     public Map<Member, Boolean> othersWithSilence(Duration timeout) {
         Predicate<NodeId> isInContact = info().isLeader()
@@ -282,7 +291,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
 
     /** Closes all connections to another member. Ratis opens new ones with the next message. */
     public void reconnect(NodeId id) {
-        // Ratis would wait up to 10 s for unanswered calls, unless its thread is interrupted
+        // Ratis would wait up to 10 s for pending calls, unless the thread is interrupted.
         Thread.currentThread().interrupt();
         try {
             server.getServerRpc()

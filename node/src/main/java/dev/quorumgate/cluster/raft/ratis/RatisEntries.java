@@ -10,14 +10,14 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 
-/** Converts the log entries of Ratis to ours. */
+/** Decodes Ratis log entries into command batches. */
 public final class RatisEntries {
     private RatisEntries() {}
 
     /**
-     * Decodes an entry with commands.
+     * Decodes the commands of a state machine log entry.
      *
-     * @throws IOException if it is damaged or has a newer format; the message says what to do
+     * @throws IOException if the entry is corrupt or has a newer format; the message gives the remedy
      */
     public static Batch decode(LogEntryProto entry) throws IOException {
         StateMachineLogEntryProto data = entry.getStateMachineLogEntry();

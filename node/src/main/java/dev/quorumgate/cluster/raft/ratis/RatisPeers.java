@@ -9,7 +9,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Converts members to and from the classes of Ratis. */
+/** Converts between cluster members and Ratis peers. */
 public final class RatisPeers {
     private RatisPeers() {}
 
@@ -21,7 +21,7 @@ public final class RatisPeers {
         return RaftPeerId.valueOf(id.toString());
     }
 
-    /** Sorted by id. */
+    /** Converts Ratis peers to members, sorted by ID. */
     public static List<Member> members(Collection<RaftPeer> peers) {
         return peers.stream()
                 .map(RatisPeers::member)
@@ -37,7 +37,7 @@ public final class RatisPeers {
         return builder(member).build();
     }
 
-    /** A member without a vote, for a configuration that Ratis reads when it starts. */
+    /** Converts a member to a Ratis listener (non-voter), for the configuration that Ratis reads at startup. */
     public static RaftPeer listener(Member member) {
         return builder(member).setStartupRole(RaftPeerRole.LISTENER).build();
     }

@@ -15,8 +15,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The configuration of Ratis 3.3, with the reason for every key that matters. Keys that are missing here deliberately have
- * their default. Ratis ignores unknown keys, so only typed setters are used.
+ * Builds the Ratis 3.3 configuration, and documents the reason for each significant key. Omitted keys deliberately keep
+ * their defaults. Ratis ignores unknown keys, so only typed setters are used.
  */
 public final class RatisProperties {
     private static final int MEBIBYTE = 1 << 20;
@@ -26,8 +26,8 @@ public final class RatisProperties {
     private RatisProperties() {}
 
     /**
-     * Gives a running server the usual timeout for its first election. Ratis begins with a shorter one, which also limits
-     * the time for votes, so no leader would ever be elected on slow networks.
+     * Replaces a running server's short first election timeout with the regular timeout. The short timeout also limits
+     * the time for collecting votes, so a slow network would never elect a leader.
      */
     public static void endQuickStart(RaftProperties properties, RaftSettings settings) {
         if (RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(properties).equals(FIRST_ELECTION_MIN)) {
@@ -37,7 +37,7 @@ public final class RatisProperties {
         }
     }
 
-    /** The properties of a node that can read and write log entries of up to {@code entryBytesMax}. */
+    /** Returns the properties for a node that can read and write log entries of up to {@code entryBytesMax} bytes. */
     public static RaftProperties of(RaftSettings settings, int entryBytesMax) {
         RaftProperties properties = new RaftProperties();
         setStorage(properties, settings.storage());
@@ -50,10 +50,10 @@ public final class RatisProperties {
     }
 
     /**
-     * For a server without a vote: its watch over the leader sleeps until it has one. Ratis 3.3 takes a lock each time this
-     * watch wakes up. It waits for the end of the watch under the same lock when it gives the server a vote, so the two can
-     * block each other forever. The timeouts for the first election apply until the first change of role, which is the
-     * promotion here.
+     * Returns the properties for a listener (non-voter), whose leader monitoring thread sleeps until promotion. In
+     * Ratis 3.3, this thread takes a lock whenever it wakes, and a promotion waits for the thread to exit while holding
+     * the same lock, which can deadlock. The first election timeouts apply until the first role change, which is the
+     * promotion.
      */
     public static RaftProperties ofListener(RaftSettings settings, int entryBytesMax) {
         RaftProperties properties = of(settings, entryBytesMax);
@@ -75,13 +75,13 @@ public final class RatisProperties {
         TimeDuration min = time(settings.electionTimeout().dividedBy(2));
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
-        // when a node starts, there is no leader that it could disturb
+        // A starting node has no leader to disrupt.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, FIRST_ELECTION_MIN);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(200));
-        // for appends; RatisStarter gives vote requests more time
+        // Applies to appends; RatisStarter gives vote requests more time.
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.max(millis(3_000), max));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, millis(10_000));
-        // also the time after which a leader that has lost its majority stands for election again; the default is 10 s
+        // Also the delay before a leader that lost its quorum stands for election again. The default is 10 s.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, millis(10_000));
         RaftServerConfigKeys.setStagingTimeout(properties, millis(10_000));
@@ -90,7 +90,8 @@ public final class RatisProperties {
     }
 
     private static void setLog(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
-        // Small segments, and few of them in memory: the log is deleted by segments, and closed ones stay on the heap.
+        // Keep segments small and cache few of them: the log is purged by whole segments, and closed segments stay on
+        // the heap.
         long share = HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.LOG);
         long segmentBytes = Math.min(Math.min(2L * MEBIBYTE, share / 6), settings.snapshotLogBytes() / 8);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
@@ -101,39 +102,38 @@ public final class RatisProperties {
         // an entry above this limit makes the leader step down, so nothing larger may reach Ratis
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytesMax));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryBytesMax + 8L));
-        // BoundedAppenders limits the bytes of a request
+        // BoundedAppenders limits the request size in bytes.
         RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 32);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        // The pause after errors, such as each attempt to reach a member that is down. By default, it grows to 7 s,
-        // during which the member may return, and is zero after a thousand errors.
+        // The retry delay after errors, such as an unreachable member. The default grows to 7 s, which delays a
+        // returning member, and drops to zero after 1,000 errors.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 300ms,2000000000");
-        // with it, every isolated write appends a second entry; here, followers ask for the commit index instead
+        // Log metadata would add a second entry to every isolated write. Followers request the commit index instead.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // both would report entries as durable that are not
+        // Both options would report unsynced entries as durable.
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-        // With it, a follower may receive entries while a shorter run with the same first index is still being
-        // written. It then drops the rest, and answers that it has all of them. The leader would count copies that
-        // do not exist, and never send those entries again.
+        // With this option, a follower that receives entries while still writing a shorter range with the same first
+        // index drops the extra entries, but acknowledges them. The leader would count replicas that do not exist, and
+        // never resend those entries.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setForceSyncNum(properties, 128);
-        // the other policy truncates the log at the damage, which may drop committed entries from a voter
+        // The other policy truncates the log at the corruption, which may drop committed entries from a voter.
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     }
 
     private static void setSnapshots(RaftProperties properties) {
-        // Ratis takes a snapshot only when it stops, which needs this trigger. SnapshotRequests takes the others.
+        // Ratis takes a snapshot only at shutdown, which requires this trigger. SnapshotRequests takes the others.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
-        // Eight chunks are in transit, with eight times this timeout: 8 s for half a megabyte. If the receiver dies,
-        // Ratis detects that only after this time, and sends nothing to it until then. So large chunks with a long
-        // timeout are no solution for slow networks.
+        // Eight chunks are in flight, with eight times this timeout: 8 s for 512 KiB. Ratis detects a dead receiver
+        // only by the timeout, and sends it nothing until then. Large chunks with a long timeout are therefore no
+        // solution for slow networks.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(MEBIBYTE / 16));
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(1_000));
-        // A member that was briefly absent catches up from the log, without a snapshot. SnapshotRequests limits the log
-        // that is kept for that. It uses snapshots, and thus also bytes, while Ratis would count entries, which may
-        // have megabytes each.
+        // A briefly absent member catches up from the log, without a snapshot. SnapshotRequests bounds the retained log
+        // by snapshots, and thus by bytes. Ratis would count entries, which may be megabytes each.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, false);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 0);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
@@ -142,12 +142,13 @@ public final class RatisProperties {
     private static void setNetwork(RaftProperties properties, RaftSettings settings) {
         GrpcConfigKeys.Server.setHost(properties, settings.listenHost());
         GrpcConfigKeys.Server.setPort(properties, settings.listenPort());
-        // A leader fills its messages up to its own limit for entries, which may be higher than that of this node.
-        // No memory is allocated for it.
+        // The leader's entry size limit, which bounds its messages, may exceed the local limit. This setting allocates
+        // no memory.
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(1024L * MEBIBYTE));
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf(MEBIBYTE));
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
-        // A member that catches up has so many requests on its heap, each with an entry of any size.
+        // A member that is catching up holds this many requests on its heap, each possibly with an entry of the maximum
+        // size.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
     }
 

@@ -24,9 +24,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilt
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Mutual TLS between Ratis servers, with the provider of the JDK instead of OpenSSL, which Ratis would choose. The JDK asks
- * the key manager at each handshake, so files can be replaced, and it gives the engine to the trust manager, which can then
- * check host names.
+ * Configures mutual TLS between Ratis servers, using the JDK provider instead of the Ratis default, OpenSSL. The JDK
+ * consults the key manager at each handshake, so certificate files can be replaced. It also passes the SSL engine to
+ * the trust manager, which can then verify host names.
  */
 public final class RatisTls {
     private static final String PORT = "cluster port";
@@ -38,7 +38,7 @@ public final class RatisTls {
         this.tls = tls;
     }
 
-    /** For outgoing connections of Ratis. */
+    /** Enables mutual TLS for outgoing Ratis connections. */
     public void set(Parameters parameters) {
         GrpcConfigKeys.TLS.setConf(
                 parameters,
@@ -50,7 +50,7 @@ public final class RatisTls {
                         .build());
     }
 
-    /** For incoming connections: like in Ratis, but failed handshakes are logged. */
+    /** Enables mutual TLS for incoming connections. Unlike the Ratis default, this setup logs failed handshakes. */
     public void set(NettyServerBuilder builder) {
         builder.protocolNegotiator(new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(serverContext())));
     }
@@ -67,7 +67,10 @@ public final class RatisTls {
         }
     }
 
-    /** The same as {@code common.grpc.LoggingTlsNegotiator}, for the copy of gRPC and Netty that Ratis contains. */
+    /**
+     * Logs failed TLS handshakes. Duplicates {@code common.grpc.LoggingTlsNegotiator} for the gRPC and Netty classes
+     * that Ratis shades.
+     */
     private final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator negotiator;
 
@@ -91,7 +94,10 @@ public final class RatisTls {
         }
     }
 
-    /** Sits after the handshake in the pipeline, where its exceptions arrive. */
+    /**
+     * Logs TLS handshake failures. Follows the handshake handler in the Netty pipeline, in order to receive its
+     * exceptions.
+     */
     private final class HandshakeLogger extends ChannelInboundHandlerAdapter {
         private final ChannelHandler handshake;
 

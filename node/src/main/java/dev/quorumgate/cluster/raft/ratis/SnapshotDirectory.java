@@ -13,20 +13,20 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * A snapshot on disk, parsed from its name {@code snapshot.<term>_<index>}.
+ * The directory of one Raft snapshot, named {@code snapshot.<term>_<index>}.
  *
- * @param at the last log entry that it contains
+ * @param at the position of the last log entry that the snapshot includes
  */
 public record SnapshotDirectory(Path path, LogPosition at) {
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
     private static final String DIGEST_SUFFIX = ".md5";
 
-    /** Returns the place of a snapshot in the directory of all snapshots. */
+    /** Returns the directory for the snapshot with the given term and index, under the snapshot root directory. */
     public static SnapshotDirectory of(Path all, long term, long index) {
         return new SnapshotDirectory(all.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
     }
 
-    /** Returns the snapshots in a directory, the newest first. */
+    /** Returns the snapshots in a directory, newest first. */
     public static List<SnapshotDirectory> in(Path all) throws IOException {
         try (Stream<Path> files = Files.list(all)) {
             return files.flatMap(file -> parse(file).stream())
@@ -47,14 +47,17 @@ public record SnapshotDirectory(Path path, LogPosition at) {
         return TermIndex.valueOf(at.term(), at.index());
     }
 
-    /** Returns the files of the checkpoint, sorted by name. */
+    /** Returns the snapshot's RocksDB checkpoint files, sorted by name. */
     public List<Path> files() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.filter(file -> !isDigest(file)).sorted().toList();
         }
     }
 
-    /** Whether it came from the leader: Ratis leaves a digest next to each file that it receives. */
+    /**
+     * Returns whether this snapshot was received from the leader, as shown by the digest that Ratis leaves next to each
+     * received file.
+     */
     public boolean isReceived() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.anyMatch(SnapshotDirectory::isDigest);

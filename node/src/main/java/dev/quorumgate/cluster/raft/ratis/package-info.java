@@ -1,5 +1,5 @@
 /**
- * Configures Ratis, and translates between its types and ours. Start at
+ * Configures Ratis, and converts between Ratis and Quorumgate types. Start at
  * {@link dev.quorumgate.cluster.raft.ratis.RatisDivision}.
  */
 @NullMarked

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Finds the leader and has a majority confirm it. Reads and operators' commands both start with this. Asks the leader that this
- * node knows for a read index, and tries again until the time is up, because another node may lead by then. Thread-safe.
+ * Finds the leader and has a quorum confirm it, which is the first step of reads and admin commands. Requests a read
+ * index from the known leader, and retries until the timeout, because the leader may change. Thread-safe.
  */
 public final class LeaderLocator implements AutoCloseable {
     private static final long PAUSE_MILLIS = 20;
@@ -36,13 +36,16 @@ public final class LeaderLocator implements AutoCloseable {
     }
 
     /**
-     * The leader, which may be this node.
+     * A leader confirmed by a quorum, which may be this node.
      *
-     * @param readIndex a view that includes this log index shows every write that was acknowledged before the search
+     * @param readIndex a log index that covers every write acknowledged before the search started
      */
     public record Leader(Member member, long readIndex) {}
 
-    /** Completes exceptionally with {@link NoQuorumException}, which names the silent voters, if no leader is confirmed in time. */
+    /**
+     * Finds the leader. If no leader is confirmed in time, the future fails with a {@link NoQuorumException} that names
+     * the unreachable voters.
+     */
     public CompletableFuture<Leader> find(Duration timeout) {
         Duration check = silenceCheck(timeout);
         Search search =
@@ -51,7 +54,7 @@ public final class LeaderLocator implements AutoCloseable {
         return search.result;
     }
 
-    /** The end of a timeout, which is reserved to find out which voters do not answer. */
+    /** Returns how much of a search timeout is reserved, at the end, for probing which voters are unreachable. */
     static Duration silenceCheck(Duration timeout) {
         return timeout.compareTo(SILENCE_CHECK_MAX.multipliedBy(2)) > 0 ? SILENCE_CHECK_MAX : timeout.dividedBy(2);
     }
@@ -90,7 +93,7 @@ public final class LeaderLocator implements AutoCloseable {
         }
     }
 
-    /** Asks all voters, to name those that do not answer this node. */
+    /** Fails the search after probing all other voters, so that the error can name the unreachable voters. */
     private void fail(Search search, ReadIndexResult.Unconfirmed why) {
         List<Member> voters = division.voters();
         Set<String> silent = new ConcurrentSkipListSet<>(why.silentMembers());

@@ -15,13 +15,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides linearizable views: gets a read index from the leader, waits until this node has applied it, and returns the view.
+ * Provides linearizable reads: gets a read index from the leader, waits until this node has applied that index, and
+ * returns the state view.
  *
- * <p>A follower learns that an entry is committed from the next message of the leader. When nothing is written, that is the next
- * heartbeat. So while a read waits, this node asks the leader to send a heartbeat at once.
+ * <p>A follower learns of a commit from the leader's next message, which in an idle cluster is the next heartbeat.
+ * While a read waits, this node therefore asks the leader for an immediate heartbeat.
  */
 public final class ReadBarrier implements StateReader, AutoCloseable {
-    /** Once is not enough: a heartbeat during the transfer of entries to the follower has no commit index. */
+    /**
+     * The interval between commit index requests. One request is not enough, because a heartbeat carries no commit
+     * index while entries are in flight to the follower.
+     */
     private static final long REQUEST_MILLIS = 5;
 
     private final LeaderLocator search;
@@ -31,13 +35,16 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
     private final Duration timeout;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("read-barrier");
     private final CommitIndexRequests requests = new CommitIndexRequests();
-    /** When the latest confirmed read began, by {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} at which the latest successful linearizable read started. */
     private final AtomicReference<@Nullable Long> confirmedRead = new AtomicReference<>();
 
     /**
-     * @param view the latest view of this node
-     * @param requestCommitIndex makes the leader send its commit index to this node soon, if that helps to reach an index
-     * @param timeout of a read
+     * Creates the barrier.
+     *
+     * @param view supplies this node's latest state view
+     * @param requestCommitIndex asks the leader to send its commit index soon, if that helps this node reach the given
+     *     index
+     * @param timeout the timeout for a read
      */
     public ReadBarrier(
             LeaderLocator search,
@@ -79,7 +86,7 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
     }
 
     private void await(long index, long begun, CompletableFuture<StateView> result) {
-        // No later than a search ends, so that a client with the same timeout gets the reason.
+        // Time out no later than a leader search, so that a client with the same timeout still gets the reason.
         Duration left = timeout.minus(LeaderLocator.silenceCheck(timeout)).minusNanos(System.nanoTime() - begun);
         Futures.whenDone(reached(index, left), (isReached, failure) -> {
             StateView current = view.get();
@@ -97,7 +104,10 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
         });
     }
 
-    /** Whether this node applies {@code index} before the timeout; completes as soon as that is known. */
+    /**
+     * Returns a future that completes with true as soon as this node has applied {@code index}, or with false after
+     * {@code maxWait}.
+     */
     public CompletableFuture<Boolean> reached(long index, Duration maxWait) {
         CompletableFuture<Void> reached = applied.reached(index);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -114,13 +124,16 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
         thread.close();
     }
 
-    /** Asks the leader for its commit index, for all waiting reads together. Only the thread uses the state. */
+    /**
+     * Polls the leader for its commit index on behalf of all waiting reads. The fields are confined to the barrier's
+     * executor thread.
+     */
     private final class CommitIndexRequests {
         private long wanted = -1;
         private long deadlineNanos = System.nanoTime();
         private boolean isRunning;
 
-        /** Repeats the request until this node has applied {@code index}, or the time is up. */
+        /** Requests the commit index repeatedly until this node has applied {@code index} or the deadline passes. */
         void repeatUntil(long index, long deadline) {
             thread.run(() -> {
                 wanted = Math.max(wanted, index);

@@ -15,18 +15,18 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Provides read indexes on the leader. In a round, it takes the commit index, lets a majority of the voters confirm that none of them has
- * seen a higher term, and then checks that this node still leads. A voter increases its term before it votes. So no later leader existed
- * when the round began, and every write that was acknowledged before then is at or below that index.
+ * Provides read indexes on the leader. Each round records the commit index, has a quorum of voters confirm that they
+ * have seen no higher term, and then checks that this node is still the leader. A voter increases its term before it
+ * votes, so no later leader existed when the round started, and the index covers every write acknowledged before then.
  *
- * <p>The leader must have applied an entry of its own term, or its commit index may be too low. During a membership
- * change, both majorities have to confirm.
+ * <p>The leader must have applied an entry of its current term, or its commit index may be too low. During a membership
+ * change, both the old and the new quorum must confirm.
  *
- * <p>There is one round at a time. A request during a round waits for the next one, because the answers of the current round may be
- * older than the request.
+ * <p>Only one round runs at a time. A request that arrives during a round waits for the next round, because the current
+ * round's responses may predate the request.
  *
- * <p>Source: Raft thesis, section 6.4, with separate requests instead of heartbeats. {@code docs/internals/ratis-workarounds.md} says why Ratis's own read index
- * is not used.
+ * <p>This follows section 6.4 of the Raft thesis, with separate requests instead of heartbeats.
+ * {@code docs/internals/ratis-workarounds.md} explains why the Ratis read index is not used.
  */
 public final class ReadIndexRounds {
     private final Leadership leadership;
@@ -41,14 +41,21 @@ public final class ReadIndexRounds {
     @GuardedBy("lock")
     private List<CompletableFuture<ReadIndexResult>> waiting = new ArrayList<>();
 
-    /** @param timeout maximum time for the answer of a voter */
+    /**
+     * Creates the read index provider.
+     *
+     * @param timeout how long to wait for a voter's response
+     */
     public ReadIndexRounds(Leadership leadership, PeerLink link, Duration timeout) {
         this.leadership = leadership;
         this.link = link;
         this.timeout = timeout;
     }
 
-    /** An index that covers all writes acknowledged before this call. Never completes exceptionally. */
+    /**
+     * Requests a read index that covers all writes acknowledged before this call. The future never completes
+     * exceptionally.
+     */
     public CompletableFuture<ReadIndexResult> confirm() {
         CompletableFuture<ReadIndexResult> result = new CompletableFuture<>();
         synchronized (lock) {
@@ -106,7 +113,7 @@ public final class ReadIndexRounds {
         });
     }
 
-    /** The requests and answers of one round. */
+    /** One round of asking the voters for their terms, to confirm that this node is still the leader. */
     private static final class Round {
         private final List<Member> voters;
         private final List<Member> previousVoters;
@@ -130,7 +137,10 @@ public final class ReadIndexRounds {
             agreeing.add(self);
         }
 
-        /** Whether the majorities agree. Completes as soon as that is certain. */
+        /**
+         * Asks the voters for their terms. The future completes as soon as the outcome is certain, with true if every
+         * required quorum confirms the leader.
+         */
         CompletableFuture<Boolean> decide(PeerLink link, Duration timeout) {
             CompletableFuture<Boolean> decision = new CompletableFuture<>();
             settle(decision);

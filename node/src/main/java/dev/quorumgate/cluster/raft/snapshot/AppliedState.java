@@ -4,10 +4,11 @@ import dev.quorumgate.state.view.StateView;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * The state after a log entry. It is immutable, so a snapshot can be written from it while later entries are applied.
+ * The state after applying a log entry. Immutable, so a snapshot can be written from it while later entries are
+ * applied.
  *
- * @param term the term of that entry
- * @param logBytes the size of the entries that were applied since a snapshot was loaded
+ * @param term the term of the last applied entry
+ * @param logBytes the total size of the entries applied since a snapshot was last loaded
  */
 public record AppliedState(StateView view, long term, long logBytes) {
     public static final AppliedState EMPTY = new AppliedState(StateView.EMPTY, 0, 0);

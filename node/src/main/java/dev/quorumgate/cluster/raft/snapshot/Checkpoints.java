@@ -30,19 +30,22 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots on disk. Each is a {@link SnapshotDirectory} with a checkpoint of the store. No other files may
- * be beside them, because Ratis replaces the directory of all snapshots when it installs one.
+ * Manages the Raft snapshots on disk, each a {@link SnapshotDirectory} with a RocksDB checkpoint. Their parent, the
+ * snapshot root directory, must contain no other files, because Ratis replaces it when installing a snapshot.
  *
- * <p>{@link SnapshotWriter} writes the snapshots. The newest one is cached in memory, because many threads ask for it. The
- * lock keeps it in place while it is copied.
+ * <p>{@link SnapshotWriter} writes the snapshots. The newest snapshot's metadata is cached, because many threads read
+ * it. This object's lock keeps the newest snapshot in place while it is copied.
  */
 public final class Checkpoints implements StateMachineStorage {
 
-    /** Two, so that a transfer in progress keeps its files while the next one is taken. */
+    /**
+     * The number of snapshots to retain. With two, a transfer in progress keeps its files while the next snapshot is
+     * taken.
+     */
     private static final int KEPT = 2;
     /**
-     * A snapshot counts as being sent for this time after its last part was read. Parts take long on a slow network, and the
-     * receiver then needs the log after the snapshot.
+     * How long a snapshot counts as being sent after a chunk was last read. Chunks take long on a slow network, and the
+     * receiver afterwards needs the log that follows the snapshot.
      */
     private static final Duration SENDING = Duration.ofMinutes(5);
 
@@ -50,7 +53,7 @@ public final class Checkpoints implements StateMachineStorage {
     private volatile @Nullable IncomingSnapshots incoming;
     private volatile Optional<ConfigurationCopy> members = Optional.empty();
 
-    /** The size of the newest snapshot; empty while it is not loaded yet. */
+    /** The size of the newest snapshot, or empty until that snapshot is loaded. */
     @GuardedBy("this")
     private Optional<Size> newestSize = Optional.empty();
 
@@ -58,7 +61,7 @@ public final class Checkpoints implements StateMachineStorage {
     private volatile OptionalLong newestMillis = OptionalLong.empty();
     private volatile long previousIndex = RaftLog.INVALID_LOG_INDEX;
 
-    /** When each snapshot was last read for another member, by {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} at which each snapshot was last read for sending to another member. */
     private final Map<TermIndex, Long> lastSentNanos = new ConcurrentHashMap<>();
 
     /** Writes a checkpoint to a directory that does not exist yet. */
@@ -73,7 +76,7 @@ public final class Checkpoints implements StateMachineStorage {
         }
     }
 
-    /** A copied snapshot and its size. */
+    /** The source directory, log index and size of a copied snapshot. */
     record Copied(Path origin, long index, Size size) {}
 
     @Override
@@ -87,7 +90,7 @@ public final class Checkpoints implements StateMachineStorage {
         reload();
     }
 
-    /** Reads the disk again after Ratis has installed a snapshot. */
+    /** Rescans the snapshots on disk, at startup and after Ratis has installed a snapshot. */
     public synchronized void reload() throws IOException {
         newestSize = Optional.empty();
         List<SnapshotDirectory> all = SnapshotDirectory.in(directory());
@@ -107,14 +110,14 @@ public final class Checkpoints implements StateMachineStorage {
                 OptionalLong.of(Files.getLastModifiedTime(snapshot.path()).toMillis());
     }
 
-    /** When this node wrote the newest snapshot, as Unix time. */
+    /** Returns when this node wrote its newest snapshot, in Unix milliseconds, or empty if no snapshot exists. */
     public OptionalLong newestMillis() {
         return newestMillis;
     }
 
     /**
-     * The log up to this index can be deleted. It is the index of the second-newest snapshot, or of an older one that is
-     * being sent; -1 if there is none.
+     * Returns the index up to which the log can be purged: the index of the second-newest snapshot, or of an older
+     * snapshot that is being sent. Returns -1 if there is no second snapshot.
      */
     long previousIndex() {
         return lastSentNanos.keySet().stream()
@@ -142,13 +145,12 @@ public final class Checkpoints implements StateMachineStorage {
         return newest;
     }
 
-    /** The log index of the newest snapshot; -1 if there is none. */
+    /** Returns the log index of the newest snapshot, or -1 if no snapshot exists. */
     public long newestIndex() {
         SnapshotInfo info = newest;
         return info == null ? RaftLog.INVALID_LOG_INDEX : info.getIndex();
     }
 
-    /** The directory of the newest snapshot. */
     Optional<Path> newestDirectory() {
         SnapshotInfo info = newest;
         return info == null
@@ -157,8 +159,8 @@ public final class Checkpoints implements StateMachineStorage {
     }
 
     /**
-     * Makes the checkpoint that {@code writer} writes the newest snapshot. After a crash, there is either all of it or
-     * nothing.
+     * Adds the checkpoint that {@code writer} produces as the newest snapshot. A crash leaves either the complete
+     * snapshot or none.
      */
     void add(TermIndex at, Size size, Writer writer) throws IOException {
         saveMembers();
@@ -182,11 +184,10 @@ public final class Checkpoints implements StateMachineStorage {
     }
 
     /**
-     * Copies the newest snapshot. The copy remains when the snapshot is deleted or replaced; tables are shared with hard
-     * links.
+     * Copies the newest snapshot, sharing its SST files through hard links. The copy survives deletion or replacement
+     * of the snapshot.
      *
-     * @return the copy
-     * @throws IOException if there is no snapshot at the moment
+     * @throws IOException if no snapshot is currently available
      */
     synchronized Copied copyNewest(Path target) throws IOException {
         Optional<Path> newestDirectory = newestDirectory();
@@ -198,7 +199,7 @@ public final class Checkpoints implements StateMachineStorage {
         return new Copied(newestDirectory.get(), newestIndex(), newestSize.get());
     }
 
-    /** Records the members, which are not part of a snapshot. */
+    /** Records the cluster membership, which snapshots do not contain. */
     public void membersChanged(LogEntryProto configuration) {
         members.ifPresent(copy -> copy.changed(configuration));
     }
@@ -211,27 +212,30 @@ public final class Checkpoints implements StateMachineStorage {
     }
 
     /**
-     * Verifies a received snapshot, and syncs it and its members. Ratis 3.3.0 does neither, and deletes the other snapshots and
-     * the whole log next.
+     * Verifies a snapshot received from the leader, and syncs the snapshot and the membership to disk. Ratis 3.3.0 does
+     * neither before it deletes the other snapshots and the whole log.
      */
     public synchronized void acceptReceived() throws IOException {
         saveMembers();
         incoming().accept();
     }
 
-    /** Rejects copies until a snapshot is loaded again. A copy would lose its files to Ratis, and look damaged. */
+    /**
+     * Makes {@link #copyNewest} fail until a snapshot is loaded again. Ratis would otherwise delete files during the
+     * copy, which would then appear corrupt.
+     */
     public synchronized void beginReplacement() {
         newestSize = Optional.empty();
     }
 
-    /** Writes the renames through to the disk by which Ratis has replaced the directory of all snapshots. */
+    /** Syncs the renames with which Ratis replaced the snapshot root directory. */
     public void syncReplacement() throws IOException {
         DurableFile.sync(directory().resolve(".."));
     }
 
     @Override
     public void format() {
-        // Ratis formats a new storage directory as a whole; at that time, it has none of our files
+        // Nothing to do: Ratis formats only a new storage directory, which has none of our files yet.
     }
 
     @Override
@@ -239,7 +243,7 @@ public final class Checkpoints implements StateMachineStorage {
         deleteOld();
     }
 
-    /** Deletes all but the newest snapshots and those that are being sent. */
+    /** Deletes all snapshots except the newest two and any that are being sent to another member. */
     synchronized void deleteOld() throws IOException {
         List<SnapshotDirectory> all = SnapshotDirectory.in(directory());
         lastSentNanos.keySet().removeIf(snapshot -> !isBeingSent(snapshot));
@@ -252,12 +256,12 @@ public final class Checkpoints implements StateMachineStorage {
 
     @Override
     public @Nullable File getSnapshotDir() {
-        return null; // the choice of Ratis
+        return null; // use the Ratis default
     }
 
     @Override
     public @Nullable File getTmpDir() {
-        return null; // Ratis's own choice
+        return null; // use the Ratis default
     }
 
     private Path directory() {
@@ -280,7 +284,10 @@ public final class Checkpoints implements StateMachineStorage {
         List<FileInfo> files =
                 snapshot.files().stream().map(path -> new FileInfo(path, null)).toList();
         return new FileListSnapshotInfo(files, snapshot.termIndex()) {
-            /** Ratis asks for the files before each part that it sends, and otherwise only to report an error. */
+            /**
+             * Returns the snapshot's files, and records that the snapshot is being sent. Ratis calls this method before
+             * sending each chunk, and otherwise only to report an error.
+             */
             @Override
             public List<FileInfo> getFiles() {
                 lastSentNanos.put(getTermIndex(), System.nanoTime());

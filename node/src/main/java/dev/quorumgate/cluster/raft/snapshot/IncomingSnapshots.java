@@ -29,8 +29,8 @@ public final class IncomingSnapshots {
     }
 
     /**
-     * Verifies and syncs the transfer that has just finished, or else deletes it. Ratis only checks that the files equal
-     * the leader's, which may be damaged themselves.
+     * Verifies and syncs the snapshot that has just been received, and deletes it on failure. Ratis checks only that
+     * the files match the leader's files, which may themselves be corrupt.
      */
     synchronized void accept() throws IOException {
         try {
@@ -55,7 +55,7 @@ public final class IncomingSnapshots {
         }
     }
 
-    /** Newest first. */
+    /** Returns the directories of all snapshot transfers, newest first. */
     private List<Path> transfers() throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();

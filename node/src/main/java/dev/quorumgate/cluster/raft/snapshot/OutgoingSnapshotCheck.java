@@ -9,18 +9,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the newest snapshot while another member needs it. The receiver discards a damaged one, but only the sender
- * can show whose disk is at fault. For one thread.
+ * Verifies the newest snapshot while it is being sent to another member. The receiver discards a corrupt snapshot, but
+ * only the sending node can show whose disk is at fault. Not thread-safe.
  */
 public final class OutgoingSnapshotCheck {
     private static final Logger logger = LoggerFactory.getLogger(OutgoingSnapshotCheck.class);
 
-    /** Ratis also keeps sending to a member that is down, so the checks get at most 1 % of the time. */
+    /**
+     * The check interval as a multiple of the check duration. Limits checks to 1 % of the time, because Ratis keeps
+     * sending even to a member that is down.
+     */
     private static final int PAUSE_FACTOR = 100;
 
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
-    /** Other I/O errors, such as a full disk or too many open files, say nothing about the snapshot. */
+    /**
+     * Matches the I/O errors that indicate an unreadable snapshot, as opposed to errors such as a full disk or too many
+     * open files.
+     */
     private static final Pattern UNREADABLE = Pattern.compile("Input/output error|No such file or directory");
 
     private final Checkpoints checkpoints;
@@ -32,7 +38,7 @@ public final class OutgoingSnapshotCheck {
         this.pins = pins;
     }
 
-    /** Describes the damage; empty if there is none, or no check is due. */
+    /** Returns a description of the snapshot's corruption, or empty if none is found or no check is due. */
     public Optional<String> findDamage() {
         long begun = System.nanoTime();
         if (begun - dueNanos < 0 || !checkpoints.isNewestBeingSent()) {

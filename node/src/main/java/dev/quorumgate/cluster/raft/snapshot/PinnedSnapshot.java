@@ -7,7 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A snapshot that does not change until it is closed. Used by one thread. */
+/** A read-only copy of a Raft snapshot that remains available and unchanged until it is closed. Not thread-safe. */
 public final class PinnedSnapshot implements Closeable {
     private final Path directory;
     private final ReadOnlyStore store;
@@ -21,7 +21,7 @@ public final class PinnedSnapshot implements Closeable {
         this.about = store.about();
     }
 
-    /** Opens the copy in {@code directory}, which is deleted when this is closed. */
+    /** Opens the snapshot copy in {@code directory}. Closing the result deletes the directory. */
     static PinnedSnapshot open(Path directory, Checkpoints.Copied copied) throws IOException {
         ReadOnlyStore store = ReadOnlyStore.open(directory, copied.origin());
         try {
@@ -32,7 +32,6 @@ public final class PinnedSnapshot implements Closeable {
         }
     }
 
-    /** Its metadata. */
     public ReadOnlyStore.About about() {
         return about;
     }
@@ -45,12 +44,12 @@ public final class PinnedSnapshot implements Closeable {
         return copied.size().series();
     }
 
-    /** See {@link ReadOnlyStore#verify}. */
+    /** Checks the snapshot for corruption, using {@link ReadOnlyStore#verify}. */
     void verify() throws IOException {
         store.verify(copied.index());
     }
 
-    /** All records, once. */
+    /** Returns a single-use cursor over all records in the snapshot. */
     public RecordCursor records() {
         return store;
     }

@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * Copies of snapshots for readers that need one for longer than it may exist. The node keeps two, and an installed one replaces
- * them all. A copy shares the tables, so it only costs the space of tables that would otherwise be deleted.
+ * Pins snapshots by copying them, for readers that may outlive the original. A node retains only two snapshots, and a
+ * snapshot from the leader replaces both. A copy shares the SST files, so it costs only the space of files that would
+ * otherwise be deleted.
  */
 public final class SnapshotPins {
     private final Path directory;
@@ -18,12 +19,12 @@ public final class SnapshotPins {
         this.checkpoints = checkpoints;
     }
 
-    /** Deletes the copies of a killed process. */
+    /** Deletes the snapshot copies that a killed process left behind. */
     public void clear() throws IOException {
         WorkingCopy.delete(directory);
     }
 
-    /** A copy of the newest snapshot. */
+    /** Creates and opens a copy of the newest snapshot. */
     public PinnedSnapshot pin() throws IOException {
         Path copy = directory.resolve(UUID.randomUUID().toString());
         try {

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Takes snapshots on the thread {@code raft-snapshots}, and deletes the log that they replace. Ratis would take them on its apply thread, and
- * pushes would wait. Thread-safe.
+ * Takes snapshots on the {@code raft-snapshots} thread, and purges the log entries that they cover. Ratis would take
+ * snapshots on its apply thread, which would block pushes. Thread-safe.
  */
 public final class SnapshotRequests implements AutoCloseable {
     private final RatisDivision division;
@@ -38,7 +38,10 @@ public final class SnapshotRequests implements AutoCloseable {
                 settings.storage(), division.groupId().getUuid().toString()));
     }
 
-    /** Begins an early update of the store, and a snapshot, if they are due. After a failure, the snapshot is left to {@link #maintain}. */
+    /**
+     * Schedules an early store update and a snapshot, if they are due. Only {@link #maintain} retries a failed
+     * snapshot.
+     */
     public void entryApplied() {
         if (writer.isStoreBehind() && isUpdateQueued.compareAndSet(false, true)) {
             thread.run(() -> {
@@ -53,7 +56,10 @@ public final class SnapshotRequests implements AutoCloseable {
         }
     }
 
-    /** Repeats a failed snapshot if it is still due, and deletes log that was kept while a snapshot was being sent. For about once a second. */
+    /**
+     * Retries a failed snapshot if it is still due, and purges log entries that were retained during a snapshot
+     * transfer. Call about once a second.
+     */
     public void maintain() {
         takeIfDue();
         if (checkpoints.previousIndex() > forgottenIndex) {
@@ -70,9 +76,9 @@ public final class SnapshotRequests implements AutoCloseable {
     }
 
     /**
-     * Takes a snapshot, unless the newest one is as new as the state.
+     * Takes a snapshot, unless the newest snapshot is up to date.
      *
-     * @return the log index of the newest snapshot; fails with an {@link IOException} if none could be taken
+     * @return the log index of the newest snapshot; fails with an {@link IOException} if no snapshot could be taken
      */
     public CompletableFuture<Long> take(Duration timeout) {
         if (!division.isRunning()) {
@@ -95,7 +101,7 @@ public final class SnapshotRequests implements AutoCloseable {
         boolean isQueued = thread.run(() -> {
             try {
                 long index = writer.write();
-                // A member that is away for a moment can catch up from the log since the previous snapshot.
+                // Retain the log since the previous snapshot, so that a briefly absent member can catch up.
                 forgetLog(Math.max(checkpoints.previousIndex(), Math.min(index, division.lowestCommitIndex())));
                 taken.complete(index);
             } catch (IOException | RuntimeException | Error e) {
@@ -105,13 +111,16 @@ public final class SnapshotRequests implements AutoCloseable {
         return isQueued ? taken : CompletableFuture.failedFuture(new IOException("this node is stopping"));
     }
 
-    /** Like {@link #take}, but then deletes the log before it, even if a member still needs that log. */
+    /**
+     * Takes a snapshot like {@link #take}, and then purges the log up to the snapshot, even if a member still needs
+     * those entries.
+     */
     public CompletableFuture<Long> shortenLog(Duration timeout) {
         return take(timeout).thenCompose(index -> division.forgetLog(index).thenApply(purged -> index));
     }
 
     private void forgetLog(long index) {
-        // An installation empties the queue of the log, and deletes the log itself.
+        // Installing a snapshot clears the log's task queue, and deletes the log anyway.
         if (index > forgottenIndex && !writer.isPaused()) {
             forgottenIndex = index;
             OpenSegmentHandles held = OpenSegmentHandles.in(logDirectory);

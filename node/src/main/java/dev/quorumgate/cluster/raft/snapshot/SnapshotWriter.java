@@ -23,18 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the applied state to the store and to snapshots, and reads it back. Thread-safe. One lock covers a whole snapshot, so that the store
- * does not get ahead of it. Updates of the store are skipped meanwhile.
+ * Writes the applied state to the RocksDB store and to snapshots, and loads it back. One lock is held throughout a
+ * snapshot, so that the store cannot advance past the snapshot; store updates are skipped in the meantime. Thread-safe.
  */
 public final class SnapshotWriter {
     private static final Logger logger = LoggerFactory.getLogger(SnapshotWriter.class);
 
     private static final long SPARE_BYTES = 1 << 20;
 
-    /** Replaced groups stay on the heap until the store is updated, and large ones may take twice their size in the log. */
+    /**
+     * The store lag, in log bytes, that triggers an early store update. Replaced groups stay on the heap until the
+     * update, and large groups may occupy twice their log size.
+     */
     private static final long STORE_LAG_BYTES_MAX = HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.STORE_LAG);
 
-    /** At this lag, pushes wait. */
+    /** The store lag, in log bytes, above which the apply thread blocks and pushes wait. */
     private static final long WAITING_LAG_BYTES = 2 * STORE_LAG_BYTES_MAX;
 
     private final RaftSettings settings;
@@ -44,7 +47,7 @@ public final class SnapshotWriter {
     private final ReentrantLock lock = new ReentrantLock();
     private final LiveStore store;
 
-    // Only numbers are kept of an earlier state, because its view would keep replaced groups on the heap.
+    // Keep only numbers from earlier states, because an old state view would retain replaced groups on the heap.
     private volatile long logBytesOfUpdate;
     private volatile long logBytesOfSnapshot;
     private volatile long rulesOfSnapshot;
@@ -52,7 +55,12 @@ public final class SnapshotWriter {
     private volatile boolean hasFailed;
     private volatile boolean isAwaited;
 
-    /** @param isPaused whether Ratis is installing a snapshot from the leader, for which it replaces the directory of all snapshots */
+    /**
+     * Creates the writer.
+     *
+     * @param isPaused true while Ratis is installing a snapshot from the leader, which replaces the snapshot root
+     *     directory
+     */
     public SnapshotWriter(
             UUID clusterId,
             RaftSettings settings,
@@ -103,8 +111,8 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Whether the log has grown enough for a snapshot, or the rules have changed. A node that restarts without a quorum shows its snapshot,
-     * which therefore should have the current access rules.
+     * Returns whether a snapshot is due, because the log has grown enough or the rules have changed. A node that
+     * restarts without a quorum serves its snapshot, which should therefore contain the current access rules.
      */
     boolean isDue() {
         AppliedState state = latest.get();
@@ -113,22 +121,24 @@ public final class SnapshotWriter {
                 || state.view().rules().version() != rulesOfSnapshot;
     }
 
-    /** Whether the latest snapshot failed. */
     boolean hasFailed() {
         return hasFailed;
     }
 
-    /** The size of the log entries applied since the newest snapshot, which a restart would have to replay. */
+    /** Returns the size of the log entries applied since the newest snapshot, which a restart would have to replay. */
     public long logBytesSinceSnapshot() {
         return Math.max(0, latest.get().logBytes() - logBytesOfSnapshot);
     }
 
-    /** Writes a snapshot of the latest state, unless the newest one has it. Returns the log index of the newest one. */
+    /**
+     * Writes a snapshot of the latest state, unless the newest snapshot is up to date. Returns the newest snapshot's
+     * log index.
+     */
     public long write() throws IOException {
         lock.lock();
         try {
             AppliedState state = latest.get();
-            // Also if it fails, so that a full disk is not tried each second.
+            // Set even if the snapshot fails, to avoid retrying every second on a full disk.
             rulesOfSnapshot = state.view().rules().version();
             if (isPaused()) {
                 throw new IOException("this node is installing a snapshot from the leader; try again in a moment");
@@ -187,12 +197,15 @@ public final class SnapshotWriter {
         }
     }
 
-    /** Whether the store is so far behind that it should be updated before its usual time. */
+    /** Returns whether the store lags so far behind the applied state that it should be updated ahead of schedule. */
     boolean isStoreBehind() {
         return storeLag() > STORE_LAG_BYTES_MAX;
     }
 
-    /** For the apply thread: waits for the store if pushes come faster than it is written, so that the heap would fill. */
+    /**
+     * Blocks the apply thread until the store is updated, if the store lags too far behind. This backpressure keeps
+     * fast pushes from filling the heap.
+     */
     public void limitStoreLag() {
         if (storeLag() > WAITING_LAG_BYTES) {
             isAwaited = true;
@@ -208,7 +221,7 @@ public final class SnapshotWriter {
         }
     }
 
-    /** The directory of the store, while the apply thread waits for it. */
+    /** Returns the store's directory while the apply thread is blocked on the store, or empty otherwise. */
     public Optional<Path> awaitedStore() {
         return isAwaited ? Optional.of(DataLayout.live(settings.storage())) : Optional.empty();
     }
@@ -225,9 +238,12 @@ public final class SnapshotWriter {
         }
     }
 
-    /** A database that failed to write its files must be rebuilt. Without a snapshot, the log just grows. */
+    /**
+     * Fails early if the disk lacks space for the store's unwritten data. A failed RocksDB write forces a database
+     * rebuild, whereas a skipped snapshot only lets the log grow.
+     */
     private void requireRoom() throws IOException {
-        // the log may be on a separate disk; snapshots are beside it
+        // The log and the snapshots may be on a separate disk.
         long free = Math.min(
                 Files.getFileStore(settings.storage()).getUsableSpace(),
                 Files.getFileStore(DataLayout.raft(settings.storage())).getUsableSpace());
@@ -237,7 +253,7 @@ public final class SnapshotWriter {
         }
     }
 
-    /** The size of the store, a few seconds ago. */
+    /** Returns the size of the store, which may be a few seconds out of date. */
     public long storeBytes() {
         return store.bytes();
     }
@@ -246,7 +262,7 @@ public final class SnapshotWriter {
         return isPaused.getAsBoolean();
     }
 
-    /** Waits until a write that is under way has ended. */
+    /** Waits for any snapshot or store update in progress to finish. */
     public void awaitIdle() {
         locked(() -> {});
     }

@@ -1,4 +1,4 @@
-/** Takes, keeps and installs snapshots, and deletes the log that they replace. */
+/** Takes, retains and installs Raft snapshots, and purges the log entries that they cover. */
 @NullMarked
 package dev.quorumgate.cluster.raft.snapshot;
 

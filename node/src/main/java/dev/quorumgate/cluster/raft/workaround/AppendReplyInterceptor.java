@@ -27,44 +27,48 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects the responses of this node's Ratis to entries from the leader:
+ * Corrects five defects in how a Ratis follower handles AppendEntries requests:
  *
  * <ul>
- *   <li>Ratis immediately acknowledges entries
- * that are sent a second time while the first ones wait to be written. The leader would count a copy that does not exist
- * yet. Here, each acknowledgement waits until the entries are on disk.
- *   <li>Ratis refuses a whole request if it begins with
- * committed entries. The leader then goes back and sends more of them, so under load a member could catch up only slowly, or
- * never. Here, such entries are removed from the request.
- *   <li>Ratis's response to a heartbeat does not contain the position
- * of this node. If the connection fails before the last entries are acknowledged, the leader learns only with the next
- * entries that they have arrived, and a new leader accepts none before its first entry is acknowledged. Here, the response
- * acknowledges the entry before the heartbeat, and with it all earlier ones, which Ratis has just compared.
- *   <li>If an entry
- * is missing, Ratis refuses each later request, and the leader starts over each time. Heartbeats have a separate connection
- * and overtake entries, which has the same effect. Here, only the first refusal is passed on.
- *   <li>If a request begins at the start of the log, Ratis commits one entry more than it has compared. That may be the first entry of a
- * leader whose term was cut short, and this node would then refuse the true one forever. Here, the commit index of such a request is lowered.
+ *   <li>Ratis immediately acknowledges resent entries while the originals are still waiting to be written, so the
+ *       leader would count a replica that does not exist yet. The interceptor delays each acknowledgment until the
+ *       entries are on disk.
+ *   <li>Ratis rejects a whole request that starts with committed entries. The leader then backs up and sends more
+ *       committed entries, so under load a member catches up slowly or never. The interceptor strips committed entries
+ *       from the request.
+ *   <li>A heartbeat response omits the follower's log position. If the connection fails before the last entries are
+ *       acknowledged, the leader learns of their arrival only with the next entries, but a new leader accepts no writes
+ *       until its first entry is acknowledged. The interceptor makes the response acknowledge the log up to the
+ *       heartbeat's previous entry, which Ratis has just matched.
+ *   <li>If an entry is missing, Ratis rejects every later request, and the leader starts over each time. Heartbeats use
+ *       a separate connection and can overtake entries, with the same effect. The interceptor forwards only the first
+ *       rejection.
+ *   <li>If a request starts at the beginning of the log, Ratis commits one more entry than it has matched. That entry
+ *       may come from a short-lived earlier leader, and the follower would then reject the correct entry forever. The
+ *       interceptor lowers the request's commit index.
  * </ul>
  */
 public final class AppendReplyInterceptor implements ServerInterceptor {
     private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);
     private static final long NO_INDEX = -1;
-    /** The number of requests that may be in progress when the first one is refused; see {@link RatisProperties}. */
+    /**
+     * The maximum number of requests that can be in flight when the first request is rejected; see
+     * {@link RatisProperties}.
+     */
     private static final int UNDER_WAY_MAX = 8;
 
     private static final long ARRIVING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Log log;
-    /** When entries last arrived, by {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} at which log entries last arrived from the leader. */
     private final AtomicLong lastEntriesNanos = new AtomicLong(System.nanoTime() - ARRIVING_NANOS);
 
-    /** This node's log. */
+    /** Provides the commit index and flush index of the local Raft log. */
     public interface Log {
-        /** The last index that is committed, as far as this node knows. */
+        /** Returns the last log index that this node knows to be committed. */
         long committed();
 
-        /** The last index that is on disk. */
+        /** Returns the last log index that is on the local disk. */
         long flushed();
     }
 
@@ -107,7 +111,10 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
                 .build();
     }
 
-    /** A request without the entries up to {@code committed}. It is unchanged if it has none of them, or only these. */
+    /**
+     * Strips the entries up to the commit index from a request. Returns the request unchanged if none or all of its
+     * entries are committed.
+     */
     static AppendEntriesRequestProto withoutCommitted(AppendEntriesRequestProto request, long committed) {
         List<LogEntryProto> entries = request.getEntriesList();
         long known = committed - entries.get(0).getIndex() + 1;
@@ -124,29 +131,31 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
     }
 
     /**
-     * The entries of a request.
+     * The index range of the entries in an AppendEntries request.
      *
-     * @param isCommitted whether all of them were committed here when it arrived
+     * @param isCommitted true if all entries were already committed locally when the request arrived
      */
     private record Range(long first, long last, boolean isCommitted) {}
 
-    /** The responses to one stream of requests. Ratis answers requests with entries in their order. */
+    /**
+     * Corrects and delays the responses on one request stream. Ratis responds in order to requests that carry entries.
+     */
     private final class Responses<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         @GuardedBy("this")
         private final Deque<Range> unanswered = new ArrayDeque<>();
 
-        /** The entry before each heartbeat, by the id of the call. Ratis answers heartbeats in any order. */
+        /** The previous log index of each pending heartbeat, by call ID. Ratis responds to heartbeats in any order. */
         @GuardedBy("this")
         private final Map<Long, Long> heartbeats = new HashMap<>();
 
-        /** Responses that are not true yet, and later ones. */
+        /** The responses that acknowledge entries not yet on disk, and the responses queued behind them. */
         @GuardedBy("this")
         private final Deque<A> held = new ArrayDeque<>();
 
         @GuardedBy("this")
         private @Nullable Runnable end;
 
-        /** The index that the leader was asked for and has not sent yet. */
+        /** The log index that this node has requested from the leader but not yet received. */
         @GuardedBy("this")
         private long missing = NO_INDEX;
 
@@ -175,7 +184,10 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
             sendWhatIsTrue();
         }
 
-        /** Sent after the held responses, unless it is a failure: the leader then asks again. */
+        /**
+         * Closes the call after the pending responses are sent. An error closes the call immediately and discards them,
+         * because the leader then retries.
+         */
         @Override
         public synchronized void close(Status status, Metadata trailers) {
             if (status.isOk() && !held.isEmpty()) {
@@ -245,7 +257,7 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
                     : reply;
         }
 
-        /** Tells the leader that this node follows it and has its entries up to an index. */
+        /** Converts a reply into a successful reply that acknowledges the entries up to {@code matchIndex}. */
         private AppendEntriesReplyProto success(AppendEntriesReplyProto reply, long matchIndex) {
             return reply.toBuilder()
                     .setResult(AppendResult.SUCCESS)

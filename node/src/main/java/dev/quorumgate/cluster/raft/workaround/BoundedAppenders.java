@@ -21,21 +21,22 @@ import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * The gRPC transport of Ratis, with {@link FollowerLogLossDetector} and two more limits on the senders of a leader. Ratis creates it by its name.
+ * Extends the Ratis gRPC transport with {@link FollowerLogLossDetector} and two limits on the leader's log appenders.
+ * Ratis instantiates this class by name.
  *
- * <p>Requests stay small. Ratis has one limit for the size of an entry and for the size of a request. So a member that catches up would get
- * several requests of 16 MiB at a time, which is more than a small heap holds.
+ * <p>Requests stay small. Ratis uses one limit for both entry size and request size, so a member that is catching up
+ * would receive several 16 MiB requests at once, which is more than a small heap holds.
  *
- * <p>A leader that steps down waits only briefly for its senders. Ratis would wait 5 s with the lock of the server, and the node could neither
- * vote nor follow meanwhile. A sender that was stopped creates no further request.
+ * <p>A leader that steps down waits only briefly for its appenders. Ratis would wait 5 s while holding the server lock,
+ * during which the node could neither vote nor follow. A stopped appender creates no further requests.
  */
 public final class BoundedAppenders implements RpcType {
-    /** A request with a single entry may be larger. */
+    /** The maximum size of an AppendEntries request. A request with a single entry may be larger. */
     static final int BYTES_MAX = 128 << 10;
 
     private static final long STOP_MILLIS_MAX = 200;
 
-    /** Makes a server with these properties use this transport. */
+    /** Selects this transport in the given Ratis server properties, and returns the properties. */
     public static RaftProperties limitedIn(RaftProperties properties) {
         RaftConfigKeys.Rpc.setType(properties, new BoundedAppenders());
         return properties;
@@ -76,7 +77,7 @@ public final class BoundedAppenders implements RpcType {
         };
     }
 
-    /** Collects the entries of one request. */
+    /** Collects the entries for one AppendEntries request, up to the request size limit. */
     static final class Buffer extends DataQueue<EntryWithData> {
         Buffer(RaftProperties properties) {
             super(

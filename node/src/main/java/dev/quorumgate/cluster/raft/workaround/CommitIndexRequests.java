@@ -7,9 +7,9 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.rpc.CallId;
 
 /**
- * Requests the commit index from the leader. Ratis sends it only with the next entry or heartbeat, so a read right
- * after a write would wait for a quarter of the election timeout. The leader answers a dummy read with a heartbeat at once.
- * Thread-safe.
+ * Requests the commit index from the leader by issuing a dummy read, which triggers an immediate heartbeat. Ratis
+ * otherwise sends the commit index only with the next entry or heartbeat, so a read right after a write would wait for
+ * a quarter of the election timeout. Thread-safe.
  */
 public final class CommitIndexRequests {
     private final RatisDivision division;
@@ -20,9 +20,10 @@ public final class CommitIndexRequests {
     }
 
     /**
-     * Sends a request, and ignores its answer. A heartbeat does not help until the entry is on this node's disk.
+     * Prompts the leader to send its commit index, and ignores the response. Does nothing if the entry is already
+     * committed or not yet on the local disk, because a heartbeat would not help.
      *
-     * @param index that this node waits for
+     * @param index the log index that this node is waiting for
      */
     public void ask(long index) {
         if (division.flushedIndex() < index || division.commitIndex() >= index) {

@@ -13,10 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a copy of {@code raft-meta.conf}, which has the members once their log entry is deleted. If Ratis 3.3.0 cannot write
- * that file, it leaves it empty or outdated, and continues. {@code StoredConfiguration} restores the file from this copy.
+ * Keeps a copy of {@code raft-meta.conf}, which holds the membership after its log entry is purged. If Ratis 3.3.0
+ * cannot write that file, it leaves the file empty or outdated, and continues. {@code StoredConfiguration} restores the
+ * file from this copy.
  *
- * <p>The copy may fail as well. That is harmless while the log has the entry, so each snapshot needs {@link #save} first.
+ * <p>Writing the copy may also fail. This is harmless while the log contains the entry, so {@link #save} must succeed
+ * before each snapshot.
  */
 public final class ConfigurationCopy {
     public static final String NAME = "members.conf";
@@ -31,7 +33,6 @@ public final class ConfigurationCopy {
     @GuardedBy("this")
     private @Nullable LogEntryProto saved;
 
-    /** @param group Ratis's directory of the cluster */
     public ConfigurationCopy(Path group) {
         this.file = DataLayout.current(group).resolve(NAME);
         this.saved = read();
@@ -46,8 +47,8 @@ public final class ConfigurationCopy {
     }
 
     /**
-     * Copies a configuration that Ratis has just tried to write. Each new leader repeats the same members, and that can
-     * wait for the next snapshot, which saves two fsyncs in every failover.
+     * Copies a configuration that Ratis has just tried to write. Each new leader appends the unchanged membership
+     * again; deferring that copy until the next snapshot saves two fsyncs per failover.
      */
     public synchronized void changed(LogEntryProto configuration) {
         latest = configuration;
@@ -61,7 +62,7 @@ public final class ConfigurationCopy {
         }
     }
 
-    /** When this method returns, the latest configuration is on disk. */
+    /** Durably writes the latest configuration, unless it is already on disk. */
     public synchronized void save() throws IOException {
         if (latest != null && !latest.equals(saved)) {
             try {

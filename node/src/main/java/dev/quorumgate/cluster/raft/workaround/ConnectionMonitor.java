@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces Ratis's connections to members that were unreachable. While packets are lost, TCP waits longer and longer before
- * it retries, and keeps waiting after the network has recovered. Ratis neither detects that nor reconnects. So a member
- * would stay away for as long again as the failure had lasted, and two members might not elect a leader for minutes.
+ * Replaces the Ratis connections to members that were unreachable. During packet loss, TCP backs off its
+ * retransmissions, and keeps waiting after the network recovers. Ratis neither detects this nor reconnects, so an
+ * outage could last twice as long, and two members might not elect a leader for minutes.
  *
- * <p>While Ratis does not hear from a member, this class opens and closes its own connection to the member's port about once
- * a second. When that works again after a failure, Ratis gets new connections. It also gets them if the member was always
- * reachable but stays silent, because its name may have moved to another address.
+ * <p>While a member is unresponsive, the monitor probes its port with a short-lived connection about once a second.
+ * When a probe succeeds after a failure, the monitor makes Ratis reconnect. It also reconnects to a member that is
+ * reachable but stays unresponsive, because the host name may now resolve to another address.
  */
 public final class ConnectionMonitor {
     private static final Logger logger = LoggerFactory.getLogger(ConnectionMonitor.class);
@@ -40,14 +40,14 @@ public final class ConnectionMonitor {
     private final Executor thread;
     private final Map<NodeId, Suspect> suspects = new HashMap<>();
 
-    /** A member that is silent or was unreachable. */
+    /** The probe state of a member that is unresponsive or was unreachable. */
     private static final class Suspect {
         boolean isBeingChecked;
         boolean wasOutOfReach;
         long nextCheckNanos;
-        /** The beginning of its silence, or the time of its new connections. */
+        /** The time at which the member became unresponsive or was last reconnected. */
         long sinceNanos;
-        /** How long a reachable member may be silent before it gets new connections. */
+        /** How long a reachable member may stay unresponsive before its connections are replaced. */
         Duration timeout = FIRST_TIMEOUT;
 
         Suspect(long now) {
@@ -57,10 +57,12 @@ public final class ConnectionMonitor {
     }
 
     /**
-     * @param others the other members, each with whether Ratis should hear from it and does not
-     * @param connects whether a connection to the port of a member is possible now; completes on any thread
-     * @param renew gives Ratis new connections to a member
-     * @param thread the thread that owns the state
+     * Creates the monitor.
+     *
+     * @param others maps each other member to true if Ratis has lost contact with the member
+     * @param connects tests whether a member's port accepts connections; may complete on any thread
+     * @param renew replaces the Ratis connections to a member
+     * @param thread the single-threaded executor that owns the monitor's state
      */
     public ConnectionMonitor(
             Supplier<Map<Member, Boolean>> others,
@@ -75,16 +77,19 @@ public final class ConnectionMonitor {
         this.thread = thread;
     }
 
-    /** The time until the next {@link #check}: short only while a member is silent or unreachable. */
+    /**
+     * Returns the delay until the next {@link #check()}, which is short only while a member is unresponsive or
+     * unreachable.
+     */
     public long periodMillis() {
         return suspects.isEmpty() ? PAUSE.toMillis() : PAUSE.toMillis() / 4;
     }
 
-    /** Called on that thread. */
+    /** Probes the unresponsive members whose next probe is due. Must run on the monitor's executor. */
     public void check() {
-        Map<Member, Boolean> now = others.get();
-        now.forEach(this::check);
-        Set<NodeId> members = now.keySet().stream().map(Member::id).collect(Collectors.toSet());
+        Map<Member, Boolean> contactLost = others.get();
+contactLost.forEach(this::check);
+Set<NodeId> members = contactLost.keySet().stream().map(Member::id).collect(Collectors.toSet());
         suspects.keySet().retainAll(members);
     }
 
@@ -129,7 +134,7 @@ public final class ConnectionMonitor {
                     id.name());
             if (!suspect.wasOutOfReach && suspect.timeout.compareTo(TIMEOUT_MAX) < 0) {
                 suspect.timeout =
-                        suspect.timeout.multipliedBy(2); // it may have been shut down, and each attempt would wait
+                        suspect.timeout.multipliedBy(2); // the member may be shut down, and each attempt would wait
             }
             suspect.wasOutOfReach = false;
             suspect.sinceNanos = now;

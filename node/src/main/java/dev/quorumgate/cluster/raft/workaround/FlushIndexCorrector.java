@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects Ratis's index of the last entry on disk while entries are being dropped. When a new leader replaces uncommitted
- * entries, the new ones are in Ratis's cache immediately. But Ratis lowers the index only when its writer has dropped the
- * old ones, and until then the new entries would seem to be on disk. Thread-safe.
+ * Corrects the Ratis flush index (the last entry on disk) during a log truncation. When a new leader replaces
+ * uncommitted entries, the new entries enter the Ratis cache immediately, but the flush index is lowered only after the
+ * log writer has removed the old entries. Until then, the new entries would appear to be on disk. Thread-safe.
  */
 public final class FlushIndexCorrector {
     private static final long NONE = Long.MAX_VALUE;
@@ -19,9 +19,10 @@ public final class FlushIndexCorrector {
     private int pending;
 
     /**
-     * Records that Ratis has dropped the entries from an index on in its cache.
+     * Records that Ratis has truncated its log cache, starting at {@code index}.
      *
-     * @return the future that Ratis's writer completes when it has dropped them on disk, right before it lowers its index
+     * @return a future whose {@code get} the Ratis log writer calls after truncating the files, right before it lowers
+     *     the flush index
      */
     public synchronized CompletableFuture<Void> dropFrom(long index) {
         first = Math.min(first, index);
@@ -39,20 +40,26 @@ public final class FlushIndexCorrector {
         pending = Math.max(0, pending - 1);
     }
 
-    /** Records that Ratis's writer continues with later entries. */
+    /**
+     * Records that the Ratis log writer has moved on to later entries, which ends the correction unless a truncation is
+     * pending.
+     */
     public synchronized void flush() {
         if (pending == 0) {
             first = NONE;
         }
     }
 
-    /** Records that a snapshot has replaced the log, so that Ratis's writer has no pending work. */
+    /**
+     * Clears all pending truncations after a snapshot has replaced the log, which leaves the log writer without pending
+     * work.
+     */
     public synchronized void forget() {
         pending = 0;
         first = NONE;
     }
 
-    /** The last entry that is certainly on disk. */
+    /** Returns the index of the last log entry that is guaranteed to be on disk. */
     public synchronized long onDisk(long flushIndex) {
         return Math.min(flushIndex, first - 1);
     }

@@ -9,11 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that a follower lacks entries that it has acknowledged, as after a restore of its disk from an older image. Ratis never lowers a
- * match index, and ignores the follower's position until it has a new entry to send. Forgetting a match index is always safe. Thread-safe.
+ * Detects a follower that has lost acknowledged entries, for example after its disk was restored from an older image,
+ * and resets its match index. Ratis never lowers a match index, and ignores the follower's position until there is a
+ * new entry to send. Resetting a match index is always safe. Thread-safe.
  */
 final class FollowerLogLossDetector {
-    /** Fewer rejections may be old responses that an acknowledgement has overtaken. */
+    /**
+     * The number of rejections that indicates log loss. Fewer rejections may be stale responses that an acknowledgment
+     * has overtaken.
+     */
     private static final int REJECTIONS = 8;
 
     private static final Logger logger = LoggerFactory.getLogger(FollowerLogLossDetector.class);
@@ -26,7 +30,7 @@ final class FollowerLogLossDetector {
         this.follower = follower;
     }
 
-    /** Records a rejection in which the follower asks for the log from this index on. */
+    /** Records a rejected append in which the follower requests the log starting at {@code nextIndex}. */
     synchronized void rejected(long nextIndex) {
         long matchIndex = follower.getMatchIndex();
         if (nextIndex > matchIndex) {

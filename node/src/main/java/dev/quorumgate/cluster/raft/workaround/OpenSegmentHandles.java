@@ -11,13 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps files of the log open while Ratis deletes them after a snapshot. Ratis does that on the thread that writes the log, so pushes would
- * wait some milliseconds for each file. Deleting an open file is quick, and the work is left to the thread that closes it.
+ * Keeps log segment files open while Ratis deletes them after a snapshot. Ratis deletes on the log writer thread, which
+ * would delay pushes by some milliseconds per file. Deleting an open file is fast, because the work is deferred to the
+ * thread that closes it.
  */
 public final class OpenSegmentHandles {
     private static final Logger logger = LoggerFactory.getLogger(OpenSegmentHandles.class);
 
-    /** A snapshot usually makes up to 32 files obsolete. The log may have many more if snapshots have failed. */
+    /**
+     * The maximum number of files to keep open. A snapshot usually makes up to 32 segments obsolete, but the log may
+     * have many more after failed snapshots.
+     */
     private static final int FILES_MAX = 64;
 
     private final List<FileChannel> held;
@@ -26,7 +30,7 @@ public final class OpenSegmentHandles {
         this.held = held;
     }
 
-    /** Opens the oldest files of the log. A failure only costs time. */
+    /** Opens the oldest log segments in a directory. Failures are ignored, because they only make deletion slower. */
     public static OpenSegmentHandles in(Path directory) {
         List<FileChannel> held = new ArrayList<>();
         try {
@@ -35,12 +39,12 @@ public final class OpenSegmentHandles {
                 held.add(FileChannel.open(segment.path()));
             }
         } catch (IOException | UncheckedIOException e) {
-            logger.debug("cannot open the Raft log files: {}", e.toString()); // Ratis may have just renamed one
+            logger.debug("cannot open the Raft log files: {}", e.toString()); // Ratis may have just renamed a segment
         }
         return new OpenSegmentHandles(held);
     }
 
-    /** Closes the files, which frees the space of the deleted ones. */
+    /** Closes the segment files, which frees the disk space of deleted segments. */
     public void release() {
         for (FileChannel file : held) {
             try {

@@ -8,9 +8,9 @@ import org.apache.ratis.server.RaftServerRpcWithProxy;
 import org.apache.ratis.util.PeerProxyMap;
 
 /**
- * Makes Ratis connect to the addresses of its newest configuration. Ratis keeps the first address that it sees for an id. A node that
- * joins reads all earlier configurations in the log, and there a member that began alone has a loopback address. As the leader, the new node
- * would never reach that member.
+ * Makes Ratis connect to the addresses in its newest configuration, instead of the first address that it saw for each
+ * ID. A joining node replays all earlier configurations, in which a member that bootstrapped alone has a loopback
+ * address. If the new node became the leader, it would never reach that member.
  */
 public final class PeerAddresses {
     private final RaftServer.Division division;
@@ -24,7 +24,7 @@ public final class PeerAddresses {
         this.peers = (Map<?, ?>) PrivateField.of(connections, "peers");
     }
 
-    /** Replaces each address that is outdated. */
+    /** Replaces each cached peer address that differs from the newest configuration. */
     public void update() {
         for (RaftPeer current : division.getRaftConf().getCurrentPeers()) {
             Object known = peers.get(current.getId());

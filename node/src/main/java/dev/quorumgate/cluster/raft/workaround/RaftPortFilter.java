@@ -13,9 +13,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Restricts Ratis's port to replication. Ratis would also serve its client and admin protocols to everybody who can connect,
- * who could then change the membership or delete the data. It also refuses requests for other members. {@link
- * AppendReplyInterceptor} corrects the responses to entries.
+ * Restricts the Raft port to replication. Ratis would otherwise serve its client and admin protocols to anyone who can
+ * connect, allowing them to change the membership or delete the data. The filter also rejects requests addressed to
+ * other members, and installs {@link AppendReplyInterceptor}.
  */
 public final class RaftPortFilter {
     private static final String REPLICATION = "ratis.grpc.RaftServerProtocolService/";
@@ -26,8 +26,10 @@ public final class RaftPortFilter {
     private final BooleanSupplier waitsForItsVote;
 
     /**
-     * @param tls empty for none
-     * @param waitsForItsVote whether the server is blocked by its {@link VoteFile}
+     * Creates the filter.
+     *
+     * @param tls the mutual TLS setup, or empty for plaintext
+     * @param waitsForItsVote true while the server is blocked because its {@link VoteFile} cannot be written
      */
     public RaftPortFilter(
             NodeId self, Optional<RatisTls> tls, AppendReplyInterceptor.Log log, BooleanSupplier waitsForItsVote) {
@@ -37,7 +39,11 @@ public final class RaftPortFilter {
         this.log = log;
     }
 
-    /** Returns the parameters of a server that only replicates while {@code isAside} holds. */
+    /**
+     * Builds the Ratis server parameters that install TLS and all interceptors.
+     *
+     * @param isAside true while this node is fenced, and may only receive log entries and snapshots
+     */
     public Parameters parameters(BooleanSupplier isAside, VotingPeriod voting) {
         SelfFencing isolation = SelfFencing.install(self, isAside);
         Parameters parameters = new Parameters();

@@ -11,8 +11,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 
 /**
- * Gives the channels of Ratis the {@link DnsCache}. Ratis opens new channels after each election, and they would need DNS. This repeats
- * {@code MemberNameResolver}, because Ratis has its own copy of the classes of gRPC.
+ * Resolves host names for Ratis channels through the {@link DnsCache}. Ratis opens new channels after each election, so
+ * failover would otherwise depend on DNS. Duplicates {@code MemberNameResolver} for the gRPC classes that Ratis shades.
  */
 public final class RatisNameResolver extends NameResolverProvider {
     private static final String SCHEME = "last-good-address";
@@ -31,7 +31,7 @@ public final class RatisNameResolver extends NameResolverProvider {
 
     @Override
     protected int priority() {
-        return 10; // Ratis names no scheme, so it gets the resolver with the highest priority
+        return 10; // Ratis specifies no scheme, so the highest priority wins
     }
 
     @Override

@@ -12,9 +12,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses requests that Ratis meant for another member. Ratis connects to an address and does not check which node is there.
- * An empty node, waiting at the address of a member that lost its disk, would receive that member's entries, and its
- * responses would count as that member's.
+ * Rejects Raft requests that are addressed to another member. Ratis does not check which node is listening at an
+ * address. An empty node at the address of a member that lost its disk would otherwise receive that member's entries,
+ * and acknowledge them in its name.
  */
 final class RecipientCheck extends RequestFilter {
     private final NodeId self;
@@ -32,7 +32,7 @@ final class RecipientCheck extends RequestFilter {
                         "this is member " + self + ", not " + meant.orElse("one without a name"));
     }
 
-    /** The member that a request is meant for; empty if the request does not say it. */
+    /** Returns the ID of the member that a request is addressed to, or empty if the request names no recipient. */
     static Optional<String> addressee(Object request) {
         if (request instanceof AppendEntriesRequestProto append) {
             return addressee(append.getServerRequest());

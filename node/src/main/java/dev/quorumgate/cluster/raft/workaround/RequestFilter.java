@@ -7,7 +7,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Ends a call on the Raft port at its first unacceptable request, which Ratis then never sees. */
+/**
+ * A gRPC interceptor for the Raft port that checks each request, and closes the call at the first rejected request
+ * before Ratis sees it.
+ */
 abstract class RequestFilter implements ServerInterceptor {
     /** Returns {@link Status#OK}, or the reason to reject the request. */
     abstract Status check(Object request);

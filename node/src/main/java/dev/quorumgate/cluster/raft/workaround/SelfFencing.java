@@ -19,16 +19,21 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
- * Self-fencing: while this node has stepped aside, Ratis sends no request and receives only the log. A leader of Ratis sends heartbeats although its disk hangs, and Ratis
- * has no safe way to keep a node from being elected again. Lost messages are always safe in Raft, and losing them needs no lock and no disk.
+ * Enforces self-fencing, which the manual calls stepping aside: while this node is fenced, Ratis sends no requests, and
+ * receives only log entries and snapshots. A Ratis leader keeps sending heartbeats even if its disk hangs, and Ratis
+ * has no safe way to prevent a node's reelection. Dropping messages is always safe in Raft, and needs neither a lock
+ * nor the disk.
  */
 final class SelfFencing implements ServerInterceptor {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A quorum may need this copy of the log at any moment. A vote request would only make its candidate wait for this disk. */
+    /**
+     * The RPCs that a fenced node still accepts, because a quorum may need its log replica at any moment. A vote
+     * request would only make the candidate wait for this node's disk.
+     */
     private static final Set<String> REPLICATION = Set.of("appendEntries", "installSnapshot");
 
-    /** Ratis has one hook for the requests of all servers in a process. */
+    /** The instances by server ID, because all Ratis servers in a process share one hook for outgoing requests. */
     private static final Map<String, SelfFencing> BY_SERVER = new ConcurrentHashMap<>();
 
     private final Status refusal;
@@ -39,7 +44,7 @@ final class SelfFencing implements ServerInterceptor {
         this.isAside = isAside;
     }
 
-    /** Takes control of the requests that a server sends, and returns the interceptor for those that it receives. */
+    /** Hooks into a server's outgoing requests, and returns the interceptor for its incoming requests. */
     static SelfFencing install(NodeId self, BooleanSupplier isAside) {
         SelfFencing isolation = new SelfFencing(self, isAside);
         BY_SERVER.put(self.toString(), isolation);
@@ -50,7 +55,10 @@ final class SelfFencing implements ServerInterceptor {
         return isolation;
     }
 
-    /** A sender of entries waits, because Ratis would restart a failed one at once. Ratis interrupts it when the node stops leading. */
+    /**
+     * Fails or blocks an outgoing request while this node is fenced. AppendEntries requests block, because Ratis would
+     * immediately restart a failed log appender. Ratis interrupts the appender when the node loses leadership.
+     */
     private void beforeSending(Object request) {
         while (isAside.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             if (!(request instanceof AppendEntriesRequestProto)) {

@@ -10,16 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks, on the leader, that Ratis still sends the log to each member. In two cases it stops and never begins again:
+ * Checks on the leader that Ratis still replicates to every member. Replication stops permanently in two cases:
  *
  * <ul>
- *   <li>When a member that is being added does not answer, Ratis stops sending to it. By mistake it also stops sending to members
- *       without a vote that were added under the same leader, and to those whose sender it had to restart.
- *   <li>When an entry is deleted while it is being read for a member that is being added, the sender ends. Ratis only restarts the senders
- *       of existing members, so the change would never end.
+ *   <li>When a member being added does not respond, Ratis stops its log appender. Ratis also wrongly stops the
+ *       appenders of non-voters added under the same leader, and appenders that it has restarted.
+ *   <li>When an entry is purged while being read for a member being added, the appender terminates. Ratis restarts
+ *       appenders only for existing members, so the membership change would never complete.
  * </ul>
  *
- * The solution is a new leader, which sends to all members. The caller of the change repeats it there. Used by one thread.
+ * <p>The remedy is a new leader, which replicates to all members. The caller then retries the membership change on the
+ * new leader. Not thread-safe.
  */
 public final class StalledAppenderMonitor {
     private static final Logger logger = LoggerFactory.getLogger(StalledAppenderMonitor.class);
@@ -34,10 +35,10 @@ public final class StalledAppenderMonitor {
     }
 
     /**
-     * Returns whether another leader is needed. Called about once a second.
+     * Returns whether replication to a member has stalled, so that a new leader is needed. Call about once a second.
      *
-     * @param isChanging whether a membership change is in progress
-     * @param beingAdded the new member of that change
+     * @param isChanging true if a membership change is in progress
+     * @param beingAdded the member that the change adds, if any
      */
     public boolean needsNewLeader(boolean isChanging, Optional<NodeId> beingAdded) {
         if (!division.isReadyLeader()) {

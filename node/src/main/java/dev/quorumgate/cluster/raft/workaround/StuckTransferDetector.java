@@ -3,8 +3,8 @@ package dev.quorumgate.cluster.raft.workaround;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes a transfer of leadership that Ratis 3.3.0 never ends. If a transfer fails as it begins, Ratis sets no timeout, and
- * refuses all writes until the next election. Only the error message identifies this failure.
+ * Detects a leadership transfer that Ratis 3.3.0 never completes. If a transfer fails immediately, Ratis sets no
+ * timeout, and rejects all writes until the next election. Only the error message identifies this case.
  */
 public final class StuckTransferDetector {
     private static final Pattern FAILED_AT_ONCE =
@@ -12,7 +12,7 @@ public final class StuckTransferDetector {
 
     private StuckTransferDetector() {}
 
-    /** Whether the leader must step down after this failure. */
+    /** Returns whether the given failure leaves the leadership transfer stuck, so that the leader must step down. */
     public static boolean follows(Throwable failure) {
         return FAILED_AT_ONCE.matcher(String.valueOf(failure.getMessage())).find();
     }

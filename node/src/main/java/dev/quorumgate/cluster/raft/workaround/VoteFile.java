@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the term and the vote ({@code raft-meta}) in place of Ratis. Ratis 3.3.0 renames its temporary file even after the
- * write has failed, so a full disk empties the file. It does not survive a failed write either: it never repeats the
- * election, and a follower accepts entries in a term that is not on its disk.
+ * Replaces the Ratis writer for {@code raft-meta}, the file that stores the term and vote. Ratis 3.3.0 renames its
+ * temporary file even after a failed write, so a full disk empties the file. Ratis also does not recover from a failed
+ * write: it never retries the election, and a follower accepts entries in a term that it has not persisted.
  *
- * <p>So a write here does not fail. It waits until it succeeds, and blocks the server meanwhile. For Raft, that
- * is the same as a paused process.
+ * <p>This class therefore retries a write until it succeeds, and blocks the server in the meantime. To Raft, this is
+ * equivalent to a paused process.
  */
 public final class VoteFile implements RaftStorageMetadataFile {
     public static final String NAME = "raft-meta";
@@ -35,8 +35,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
     private static final Logger logger = LoggerFactory.getLogger(VoteFile.class);
 
     /**
-     * Each term begins a log segment of a megabyte, and a node that cannot create it has to stop. This is enough for three
-     * nodes on one disk.
+     * The free disk space required for a new term, sufficient for three nodes on one disk. Each term starts a 1 MiB log
+     * segment, and a node that cannot create the segment must stop.
      */
     private static final long TERM_BYTES = 4 << 20;
 
@@ -56,11 +56,12 @@ public final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /**
-     * Takes over the file of a server that is starting. Ratis has no setting for that, so this uses its private fields.
+     * Installs a new instance as the metadata file of a starting server. Uses private fields, because Ratis has no
+     * setting for this purpose.
      *
-     * @param isClosed whether the server refuses all requests for good, so that a write may give up
+     * @param isClosed true once the server permanently rejects all requests, so that a write may stop retrying
      */
-    @SuppressWarnings("unchecked") // Ratis uses only the interface of what the reference holds
+    @SuppressWarnings("unchecked") // Ratis uses the referenced object only through its interface
     public static VoteFile takeOver(RaftStorage storage, BooleanSupplier isClosed) throws IOException {
         VoteFile own = new VoteFile(
                 storage.getStorageDir().getCurrentDir().toPath().resolve(NAME),
@@ -70,7 +71,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         return own;
     }
 
-    /** Writes a file in the format of Ratis. */
+    /** Durably writes a term and vote in the Ratis file format. */
     static void write(Path file, RaftStorageMetadata vote) throws IOException {
         Properties lines = new Properties();
         lines.setProperty("term", Long.toString(vote.getTerm()));
@@ -80,7 +81,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         DurableFile.replace(file, bytes.toByteArray());
     }
 
-    /** Whether a write has failed and is being repeated. Requests for Ratis would wait as well. */
+    /** Returns whether a failed write is being retried. Requests to Ratis would block in the meantime. */
     public boolean isWaiting() {
         return isWaiting;
     }
@@ -89,7 +90,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         return isWriting;
     }
 
-    /** @param listener gets the duration of the successful attempt */
+    /** Sets a listener that receives the duration of each successful write attempt. */
     void afterEachWrite(Consumer<Duration> listener) {
         afterWrite = listener;
     }
@@ -100,14 +101,15 @@ public final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /**
-     * A candidate votes for itself without the lock of the server, so that write can overlap a vote in a later term. The
-     * later term must remain, whichever call comes last.
+     * Persists a term and vote if they are newer than the stored values. A candidate votes for itself without the
+     * server lock, so its write can race with a vote in a later term. The later term must win, whichever call comes
+     * last.
      */
     @Override
     public synchronized void persist(RaftStorageMetadata vote) throws IOException {
         boolean wasInterrupted = false;
         while (isNewer(vote)) {
-            wasInterrupted |= Thread.interrupted(); // it would make each attempt fail
+            wasInterrupted |= Thread.interrupted(); // an interrupt would fail every attempt
             try {
                 isWriting = true;
                 long begun = System.nanoTime();
@@ -130,7 +132,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         }
     }
 
-    /** Within a term, a vote is final. */
+    /** Returns whether the given term and vote supersede the stored values. Within a term, a vote is final. */
     private boolean isNewer(RaftStorageMetadata vote) {
         return vote.getTerm() == stored.getTerm()
                 ? stored.getVotedFor().toString().isEmpty() && !vote.equals(stored)

@@ -12,30 +12,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs a {@code raft-meta} that Ratis 3.3.0 has emptied on a full disk, under a version without {@link VoteFile}. That may
- * have happened to all members at once, so replacing them is no remedy.
+ * Repairs a {@code raft-meta} file that Ratis 3.3.0 emptied on a full disk, under a Quorumgate version without
+ * {@link VoteFile}. All members may be affected at once, so replacing them is no remedy.
  *
- * <p>A node needs its term and its vote only to refuse a second vote, and to refuse leaders of earlier terms. In a term beyond
- * the lost one, it refuses both anyway, and Raft allows a node to raise its term at any time.
+ * <p>A node needs its term and vote only to avoid voting twice, and to reject leaders of earlier terms. Jumping beyond
+ * the lost term achieves both, and Raft allows a node to raise its term at any time.
  */
 public final class VoteFileRepair {
-    /** More elections than can have followed the last entry of this node: one in each second for eleven days. */
+    /**
+     * The number of terms to skip, which exceeds the number of elections that can have followed this node's last entry:
+     * one per second for eleven days.
+     */
     static final long SKIPPED_TERMS = 1_000_000;
 
     private static final Logger logger = LoggerFactory.getLogger(VoteFileRepair.class);
 
     private VoteFileRepair() {}
 
-    /** Whether the file in Ratis's directory of a cluster was emptied. */
+    /** Returns whether the {@code raft-meta} file in a Raft group directory exists but is empty. */
     public static boolean isIn(Path group) throws IOException {
         return Files.exists(file(group)) && Files.size(file(group)) == 0;
     }
 
     /**
-     * Writes a later term to a file that was emptied.
+     * Writes a much later term to an empty {@code raft-meta} file.
      *
      * @param lastTerm the term of the last entry in the log or in a snapshot
-     * @throws IOException if the node is not a member yet; a leader ignores the term of such a node, and could never add it
+     * @throws IOException if the node is not a member yet; the leader ignores a non-member's term, and could never add
+     *     the node
      */
     public static void repair(RaftSettings settings, Path group, long lastTerm) throws IOException {
         if (settings.joinState() != RaftSettings.JoinState.MEMBER) {

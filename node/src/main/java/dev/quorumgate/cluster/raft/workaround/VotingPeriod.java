@@ -15,22 +15,31 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The extra time that a candidate gives slow disks to store their votes. Ratis has one timeout for detecting a dead
- * leader and for collecting votes, so it elects no leader if storing a vote takes longer than that.
+ * Extends a candidate's election timeout by a voting period, in which voters with slow disks can persist their votes.
+ * Ratis uses one timeout both to detect a dead leader and to collect votes, so it elects no leader if persisting a vote
+ * takes longer.
  *
- * <p>The period starts when a candidate has stored its own vote, and its length follows the fsync latency. It extends
- * only that candidate's timeout, so failure detection and heartbeats are unchanged. A node rejects pre-votes during its
- * period and while it stores a vote, because a rival would make all members store another term. Raft is safe with any
- * timeout, and with any lost message. Thread-safe.
+ * <p>The period starts when a candidate has persisted its own vote, and scales with the fsync latency. Only that
+ * candidate's timeout is extended, so failure detection and heartbeats are unchanged. A node rejects pre-votes during
+ * its period and while persisting a vote, because a rival candidate would make all members persist another term. Raft
+ * is safe with any timeout and any message loss. Thread-safe.
  */
 public final class VotingPeriod extends RequestFilter {
-    /** A quorum that needs longer could not store a push in time either. */
+    /**
+     * The maximum extension of the election timeout. A quorum that needs longer could not store a push in time either.
+     */
     public static final Duration MAX = Duration.ofSeconds(10);
 
-    /** A voter may have to store the term and then the vote, with two fsyncs each. One more is the margin. */
+    /**
+     * The number of fsyncs to allow time for. A voter may have to persist the term and then the vote, with two fsyncs
+     * each; the fifth is a margin.
+     */
     private static final int FSYNCS = 5;
 
-    /** Ratis reads the minimum and then the maximum, and its thread would die if the period ended in between. */
+    /**
+     * The extension that this thread last added to the minimum timeout. Ratis reads the minimum and then the maximum,
+     * and its thread would die if the extension expired between the two reads.
+     */
     private static final ThreadLocal<Integer> extensionOfMinimum = ThreadLocal.withInitial(() -> 0);
 
     private final Supplier<Duration> quorumSyncLatency;
@@ -43,7 +52,7 @@ public final class VotingPeriod extends RequestFilter {
         this.quorumSyncLatency = quorumSyncLatency;
     }
 
-    /** Takes over the timeouts of a server. Ratis has no setting for that, so this uses its private fields. */
+    /** Overrides a server's election timeouts. Uses private fields, because Ratis has no setting for this purpose. */
     public void install(RaftServer.Division server, VoteFile votes) {
         isCandidate = server.getInfo()::isCandidate;
         isLeader = server.getInfo()::isLeader;
@@ -52,7 +61,7 @@ public final class VotingPeriod extends RequestFilter {
         AtomicBoolean usesStartupTimeouts = (AtomicBoolean) PrivateField.of(server, "firstElectionSinceStartup");
         votes.afterEachWrite(took -> {
             if (isCandidate.getAsBoolean()) {
-                // Right after a restart, this disk is the only one whose latency is known.
+                // Right after a restart, only the local disk's latency is known.
                 endNanos = System.nanoTime()
                         + Math.max(
                                 length().toNanos(), lengthFor(took.dividedBy(2)).toNanos());
@@ -61,7 +70,7 @@ public final class VotingPeriod extends RequestFilter {
         });
     }
 
-    /** The length by the latencies that the other voters have reported. */
+    /** Returns the election timeout extension, based on the fsync latencies that the other voters have reported. */
     public Duration length() {
         return lengthFor(quorumSyncLatency.get());
     }
@@ -70,7 +79,7 @@ public final class VotingPeriod extends RequestFilter {
         return Collections.min(List.of(syncLatency.multipliedBy(FSYNCS), MAX));
     }
 
-    /** Whether this node is storing a vote, or waiting for others to store theirs. */
+    /** Returns whether this node is persisting a vote, or waiting for other voters to persist theirs. */
     public boolean isVoting() {
         return isStoringVote.getAsBoolean() || remainingMillis() > 0;
     }

@@ -1,6 +1,6 @@
 /**
- * Classes that exist only because of a fault of Ratis. {@code docs/internals/ratis-workarounds.md} lists each fault,
- * and when its class can go.
+ * Workarounds for Ratis defects. {@code docs/internals/ratis-workarounds.md} lists each defect, and when its workaround
+ * can be removed.
  */
 @NullMarked
 package dev.quorumgate.cluster.raft.workaround;
