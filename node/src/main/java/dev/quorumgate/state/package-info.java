@@ -1,9 +1,9 @@
 /**
- * The replicated state machine. Its input is a batch of commands. Its output is the next view of all groups, and one
- * outcome for each command.
+ * The replicated state machine. It takes an immutable state view and a batch of commands, and returns the next view and
+ * one outcome per command.
  *
- * <p>It uses no clock, random numbers, files or configuration. The same batch and view give the same result on every
- * node. {@code docs/internals/state-machine.md} has the decisions and their reasons.
+ * <p>It uses no clock, random numbers, files or configuration, so the same batch and view produce the same result on
+ * every node. {@code docs/internals/state-machine.md} explains the design.
  */
 @NullMarked
 package dev.quorumgate.state;

@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How the pushes to a group are combined.
+ * The aggregation settings of a rule, which determine how pushes to a group are combined into totals.
  *
- * @param isOn false if they replace each other
- * @param gauges by metric name, or by a pattern in which {@code *} stands for any text
- * @param droppedLabels the names of the labels that are removed before adding
+ * @param isOn true if pushes are aggregated, false if each push replaces the stored values
+ * @param gauges the gauge modes, keyed by metric name or by a pattern in which {@code *} matches any string
+ * @param droppedLabels the names of the labels that are removed before aggregation
  */
 public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<String> droppedLabels) {
     public static final String OTHER_GAUGES = "*";
 
-    /** That of OTLP exports without a rule. */
+    /** The settings for OTLP exports that match no aggregation rule. */
     public static final Aggregation DEFAULT = new Aggregation(true, Map.of(), Set.of());
 
     public Aggregation {
@@ -31,7 +31,10 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         droppedLabels = Collections.unmodifiableSet(new TreeSet<>(droppedLabels));
     }
 
-    /** Returns the key of {@link #gauges} for a metric: its name, or else the longest pattern that matches, except {@link #OTHER_GAUGES}. */
+    /**
+     * Returns the {@link #gauges} key that applies to a metric: its exact name, or else the longest matching pattern.
+     * Ignores the {@link #OTHER_GAUGES} fallback.
+     */
     public Optional<String> gaugeKeyOf(String name) {
         if (gauges.containsKey(name)) {
             return Optional.of(name);
@@ -50,7 +53,7 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         return key.length() > 1 && key.indexOf('*') >= 0;
     }
 
-    /** Returns whether a metric name matches a pattern. */
+    /** Returns whether a metric name matches a pattern in which {@code *} matches any string. */
     public static boolean matches(String pattern, String name) {
         String[] pieces = pattern.split("\\*", -1);
         String last = pieces[pieces.length - 1];
@@ -66,7 +69,7 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         return gauges.values().stream().anyMatch(GaugeMode::isSum);
     }
 
-    /** Returns whether a gauge depends on which process has exported it. */
+    /** Returns whether any of the gauge modes needs to know which OTLP process exported a value. */
     public boolean followsProcesses() {
         return sumsGauges() || gauges.containsValue(GaugeMode.LAST_RUN);
     }
@@ -75,13 +78,16 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         return gauges.getOrDefault(gaugeKey.orElse(OTHER_GAUGES), GaugeMode.LAST);
     }
 
-    /** Returns the grouping key without empty and dropped labels. */
+    /** Returns the key of the group that stores the totals: the pushed key without its empty and dropped labels. */
     public GroupingKey keyOfTotals(GroupingKey pushed) {
         List<Label> kept = pushed.labels().stream().filter(this::keeps).toList();
         return kept.size() == pushed.labels().size() ? pushed : GroupingKey.of(kept);
     }
 
-    /** Returns the labels of the total for a pushed series. Prometheus takes an empty label for an absent one. */
+    /**
+     * Returns the labels of the total that a pushed series is added to. Removes dropped labels, and also empty labels,
+     * which Prometheus treats as absent. The {@code instance} label is left empty instead of being removed.
+     */
     public List<Label> labelsOfTotal(List<Label> pushed) {
         List<Label> kept = new ArrayList<>(pushed.size());
         for (Label label : pushed) {
@@ -98,12 +104,15 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         return !label.value().isEmpty() && !droppedLabels.contains(label.name());
     }
 
-    /** Returns the same settings without dropped labels. */
+    /** Returns a copy of these settings that drops no labels. */
     public Aggregation keepingLabels() {
         return new Aggregation(isOn, gauges, Set.of());
     }
 
-    /** Returns whether the current metric of a cursor has an empty label other than {@code instance}. It reads the labels. */
+    /**
+     * Returns whether the cursor's current metric has an empty label other than {@code instance}. Advances the cursor
+     * through the labels.
+     */
     public static boolean hasEmptyLabel(MetricCursor metric) {
         while (metric.nextLabel()) {
             int nameLength = metric.labelNameEnd() - metric.labelNameStart();

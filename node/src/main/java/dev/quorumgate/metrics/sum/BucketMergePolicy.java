@@ -5,9 +5,11 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Lets a sum take histograms with other buckets. Log entries before format 8 refuse those.
+ * Settings for adding a histogram to a total that has different buckets. Log entries before format 8 have no such
+ * policy, and reject these histograms.
  *
- * @param mayRestart whether a total may start again to get finer buckets; not while older totals are brought back
- * @param work see {@link Increment#addTo}
+ * @param mayRestart true if a total may be reset to get finer native buckets; false while older totals are being
+ *     restored
+ * @param work the work meter callback, as in {@link Increment#addTo}
  */
 public record BucketMergePolicy(boolean mayRestart, Consumer<Warning.Kind> warnings, LongConsumer work) {}

@@ -4,9 +4,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.proto.client.Metric;
 
-/** Adds numbers. A total lasts until it is deleted, so a value that would spoil it is refused. */
+/**
+ * Decodes and adds metric values with range checks. A total persists until it is deleted, so a value that would corrupt
+ * it is rejected.
+ */
 final class CheckedArithmetic {
-    /** Below this, a double has each whole number. */
+    /** The exclusive limit for counts. A double represents every integer below it exactly. */
     static final double COUNT_MAX = 0x1p53;
 
     private CheckedArithmetic() {}
@@ -18,7 +21,9 @@ final class CheckedArithmetic {
         return total;
     }
 
-    /** Refuses a sum that is so large that the pushed value is lost in it, or is off by more than a percent. */
+    /**
+     * Rejects an addition to a total so large that rounding would lose the pushed value, or change it by more than 1%.
+     */
     static void requireEffect(double stored, double pushed) throws NotAddableException {
         double total = stored + pushed;
         if (Math.abs(stored) >= COUNT_MAX && Math.abs(total - stored - pushed) > Math.abs(pushed) / 100) {
@@ -27,7 +32,7 @@ final class CheckedArithmetic {
         }
     }
 
-    /** Returns the fields of the current metric of a cursor, except its labels. */
+    /** Decodes all fields of the cursor's current metric except its labels. */
     static Metric value(MetricCursor metric) throws NotAddableException {
         try {
             return Metric.parser()
@@ -37,7 +42,7 @@ final class CheckedArithmetic {
         }
     }
 
-    /** Returns the value of a gauge or of an untyped metric. */
+    /** Decodes the numeric value of a gauge or untyped metric. */
     static double number(MetricCursor metric) throws NotAddableException {
         Metric value = value(metric);
         return value.hasGauge()
@@ -59,7 +64,10 @@ final class CheckedArithmetic {
         return number == (double) (long) number ? Long.toString((long) number) : Double.toString(number);
     }
 
-    /** The client model has two fields for each count. */
+    /**
+     * Returns the float count if it is positive, or else the integer count. The Prometheus client model has both fields
+     * for each count.
+     */
     static double count(double fractional, long whole) {
         return fractional > 0 ? fractional : (double) whole;
     }

@@ -9,10 +9,11 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The usual push adds to counters that exist. This shortcut changes their numbers in a copy of the stored bytes, and decodes nothing.
- * For ten counters it saves about 8 µs, which is 4 % of such a push, and for a hundred about 90 µs.
+ * Adds a push to existing counters, the typical case, by updating a copy of the stored bytes without decoding them.
+ * This saves about 8 µs (4% of the push) for ten counters, and about 90 µs for a hundred.
  *
- * <p>It counts no work for a series, unlike the general way. So the cases that it takes belong to the format of the log.
+ * <p>Unlike the general path, the fast path charges no work units per series. The set of cases that it handles is
+ * therefore part of the log format.
  */
 final class CounterFastPath {
     private static final VarHandle DOUBLES =
@@ -21,12 +22,15 @@ final class CounterFastPath {
     private static final byte VALUE_TAG = (1 << 3) | 1;
     private static final byte CREATED_TAG = (3 << 3) | 2;
 
-    /** The tag and length of the counter, and the tag of its number. */
+    /** The bytes that precede a counter's value: the counter's tag and length, and the value's tag. */
     private static final int HEAD_BYTES = 3;
 
     private CounterFastPath() {}
 
-    /** Returns the new totals; null if the push has a new series, an exemplar, or a number that needs a check. */
+    /**
+     * Returns the new totals, or null if the push needs the general path because it has a new series, an exemplar, or a
+     * value that requires validation.
+     */
     static @Nullable MetricFamily add(MetricFamily stored, MetricFamily pushed, Increment.Origin origin) {
         double totalMax =
                 origin == Increment.Origin.LEGACY_PUSH ? Double.POSITIVE_INFINITY : CheckedArithmetic.COUNT_MAX;
@@ -45,7 +49,10 @@ final class CounterFastPath {
         return MetricFamily.ofCanonical(pushed.metadata(), totals);
     }
 
-    /** Moves {@code stored} on to the labels of {@code wanted}. Returns false if they do not follow. */
+    /**
+     * Advances {@code stored} to the next series with the labels of {@code wanted}. Returns false if there is no such
+     * series.
+     */
     static boolean advanceTo(MetricCursor wanted, MetricCursor stored) {
         while (stored.nextMetric()) {
             if (stored.hasLabelsOf(wanted)) {
@@ -55,7 +62,7 @@ final class CounterFastPath {
         return false;
     }
 
-    /** Returns whether the metric is a counter with a number and at most a creation time. */
+    /** Returns whether the metric is a counter with only a value and, optionally, a creation time. */
     private static boolean isSimple(MetricCursor metric) {
         byte[] bytes = metric.bytes();
         int start = metric.valueStart();

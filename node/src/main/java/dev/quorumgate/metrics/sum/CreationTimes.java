@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** In the text format, clients send the start of their own counters as gauges whose names end with {@code _created}. That says nothing about a total. */
+/**
+ * Detects the {@code _created} gauges in which text format clients send the start times of their counters, summaries
+ * and histograms. A client's start time is meaningless for a total.
+ */
 final class CreationTimes {
     private static final String CREATED = "_created";
     private static final String TOTAL = "_total";
@@ -18,7 +21,10 @@ final class CreationTimes {
 
     private CreationTimes() {}
 
-    /** Returns the families that can have creation times, by the name that these would have. */
+    /**
+     * Returns the pushed families that can have a {@code _created} gauge, keyed by that gauge's name. The map is empty
+     * if no pushed name has this suffix.
+     */
     static Map<String, MetricFamily> ownersIn(List<MetricFamily> pushed) {
         Map<String, MetricFamily> owners = new HashMap<>();
         if (pushed.stream().anyMatch(family -> family.name().endsWith(CREATED))) {
@@ -34,7 +40,10 @@ final class CreationTimes {
         return owners;
     }
 
-    /** Returns whether each series of a gauge has a Unix time, and the labels of a series of the owner. */
+    /**
+     * Returns whether {@code gauge} holds the creation times of {@code owner}: each of its series must have a plausible
+     * Unix time, and the labels of an {@code owner} series.
+     */
     static boolean areOf(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
         MetricCursor owned = owner.cursor();
         for (MetricCursor metric = gauge.cursor(); metric.nextMetric(); ) {

@@ -10,11 +10,14 @@ import dev.quorumgate.proto.client.Summary;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Finds what the cumulative value of one sender has gained since an earlier one. Counts are whole numbers, as in OTLP. */
+/** Computes the delta between two cumulative values from the same OTLP sender. Counts are integers, as in OTLP. */
 public final class CumulativeToDelta {
     private CumulativeToDelta() {}
 
-    /** Returns whether a value is ahead of another one of its stream. Times cannot decide that, because two exports can have the same. */
+    /**
+     * Returns whether {@code value} has a higher count than another value of the same stream. Timestamps cannot order
+     * the values, because two exports can have the same timestamp.
+     */
     public static boolean isAhead(Metric value, Metric other) {
         return progress(value) > progress(other);
     }
@@ -30,7 +33,10 @@ public final class CumulativeToDelta {
                         + value.getSummary().getSampleCount());
     }
 
-    /** Returns a histogram or a summary with the sum of an earlier one, if it has none. */
+    /**
+     * Returns {@code value} with the sum of {@code earlier} if it is a histogram or summary without a sum, or else
+     * unchanged.
+     */
     public static Metric withSum(Metric value, Metric earlier) {
         if (value.hasHistogram() && !value.getHistogram().hasSampleSum()) {
             return value.toBuilder()
@@ -47,7 +53,7 @@ public final class CumulativeToDelta {
         return value;
     }
 
-    /** Returns the gain of the count and the sum, for histograms whose buckets contradict each other. */
+    /** Returns the delta of only the count and the sum, for two histograms whose buckets are inconsistent. */
     public static Metric withoutBuckets(Metric earlier, Metric later) {
         return Metric.newBuilder()
                 .setHistogram(Histogram.newBuilder()
@@ -58,7 +64,7 @@ public final class CumulativeToDelta {
                 .build();
     }
 
-    /** Returns the value with these fields, which a node has written. */
+    /** Decodes a metric value that a node has serialized. Returns an empty metric if the bytes are invalid. */
     public static Metric decode(byte[] fields) {
         try {
             return Metric.parseFrom(fields);
@@ -67,7 +73,10 @@ public final class CumulativeToDelta {
         }
     }
 
-    /** Returns the part of a value that {@link #between} needs of the earlier one. */
+    /**
+     * Returns a value without its exemplars and bucket bounds, which {@link #between} does not need from the earlier
+     * value.
+     */
     public static Metric toRemember(Metric value) {
         Metric.Builder kept = value.toBuilder();
         if (value.hasCounter()) {
@@ -81,7 +90,7 @@ public final class CumulativeToDelta {
         return kept.build();
     }
 
-    /** Returns the cumulative value after a delta. */
+    /** Adds a delta to an earlier cumulative value, and returns the new cumulative value. */
     public static Metric plus(MetricType type, Optional<Metric> earlier, Metric delta, LongConsumer work)
             throws NotAddableException {
         BucketMergePolicy leniency = new BucketMergePolicy(false, kind -> {}, work);
@@ -93,7 +102,7 @@ public final class CumulativeToDelta {
         return sum.build();
     }
 
-    /** Returns the difference, with the exemplars of the values that have increased. */
+    /** Returns {@code later} minus {@code earlier}, keeping only the exemplars of values that have increased. */
     public static Metric between(Metric earlier, Metric later) throws NotAddableException {
         Metric.Builder delta = later.toBuilder();
         if (later.hasCounter()) {
@@ -142,7 +151,10 @@ public final class CumulativeToDelta {
         }
     }
 
-    /** The resolution of a process falls as its values spread. */
+    /**
+     * Subtracts native buckets at the lower of the two resolutions, because a sender lowers its resolution as its
+     * observations spread out.
+     */
     private static void subtractNative(Histogram earlier, Histogram.Builder delta) throws NotAddableException {
         Histogram later = delta.build();
         int schema = Math.min(earlier.getSchema(), later.getSchema());

@@ -7,11 +7,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Checks that a pushed histogram or summary agrees with itself. A total would keep a contradiction for ever. */
+/**
+ * Checks that a pushed histogram or summary is internally consistent, because a total would keep any inconsistency
+ * forever.
+ */
 final class DistributionCheck {
     private DistributionCheck() {}
 
-    /** Returns the checked histogram. A missing count is taken from the bucket +Inf. */
+    /** Validates a histogram and returns it, with a missing count filled in from the +Inf bucket. */
     static Histogram completed(Histogram pushed, double storedSum) throws NotAddableException {
         List<Bucket> buckets = new ArrayList<>(pushed.getBucketList());
         buckets.sort(Comparator.comparingDouble(Bucket::getUpperBound));
@@ -44,7 +47,10 @@ final class DistributionCheck {
         requireSum(pushed.hasSampleSum(), (double) pushed.getSampleCount(), storedSum);
     }
 
-    /** The text parser gives a histogram with fractional buckets the count 0 if it has none. */
+    /**
+     * Fills in a missing count from the +Inf bucket. A float count of 0 is treated as missing, because the text parser
+     * sets it for a histogram that has fractional buckets but no count.
+     */
     private static Histogram withCount(Histogram pushed, Bucket last) throws NotAddableException {
         if (pushed.hasSampleCount() || pushed.getSampleCountFloat() > 0) {
             return pushed;
@@ -65,7 +71,7 @@ final class DistributionCheck {
         return pushed;
     }
 
-    /** A histogram may lack its sum, unless its total has one. */
+    /** Rejects a push that has observations but no sum, if the stored total has a sum. */
     private static void requireSum(boolean hasSum, double count, double storedSum) throws NotAddableException {
         if (!hasSum && count > 0 && storedSum != 0) {
             throw new NotAddableException("it has no _sum, unlike earlier pushes, so the average would be wrong");

@@ -8,11 +8,14 @@ import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.Summary;
 
-/** Converts between summaries and histograms. A total has no quantiles, so a summary is the same as a histogram without bounds. */
+/**
+ * Converts between summaries and histograms. A total has no quantiles, so an aggregated summary is equivalent to a
+ * histogram without finite buckets.
+ */
 public final class Distributions {
     private Distributions() {}
 
-    /** Returns whether a series of a histogram would lose buckets as a summary. */
+    /** Returns whether any series of a histogram family has buckets that conversion to a summary would lose. */
     public static boolean hasBuckets(MetricFamily family) throws NotAddableException {
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
             Histogram histogram = CheckedArithmetic.value(series).getHistogram();
@@ -24,7 +27,7 @@ public final class Distributions {
         return false;
     }
 
-    /** Returns whether a series of a summary would lose quantiles as a histogram. */
+    /** Returns whether any series of a summary family has quantiles that conversion to a histogram would lose. */
     public static boolean hasQuantiles(MetricFamily family) throws NotAddableException {
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
             if (CheckedArithmetic.value(series).getSummary().getQuantileCount() > 0) {
@@ -34,12 +37,12 @@ public final class Distributions {
         return false;
     }
 
-    /** Returns the type that {@link #asTheOther} gives a summary or a histogram. */
+    /** Returns the histogram type for a summary, and the summary type for a histogram. */
     public static MetricType otherType(MetricType type) {
         return type == MetricType.SUMMARY ? MetricType.HISTOGRAM : MetricType.SUMMARY;
     }
 
-    /** Returns a summary as a histogram, and a histogram as a summary. */
+    /** Converts a summary family to a histogram family, or vice versa. */
     public static MetricFamily asTheOther(MetricFamily family) throws NotAddableException {
         boolean isSummary = family.type() == MetricType.SUMMARY;
         MetricFamily.Builder other = new MetricFamily.Builder();

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Adds histograms with classic buckets, native ones, or both. For one use. */
+/** Adds histograms that have classic buckets, native buckets, or both. Single-use. */
 final class HistogramSum {
     private static final String START_AGAIN =
             "; give all senders the same buckets, or delete the metric to start again";
@@ -25,7 +25,10 @@ final class HistogramSum {
                         || part.getBucketList().stream().anyMatch(bucket -> bucket.getCumulativeCountFloat() > 0));
     }
 
-    /** Returns the sum, without a creation time. */
+    /**
+     * Returns the sum of a stored and a pushed histogram, without a creation time. Rejects histograms with different
+     * buckets.
+     */
     static Histogram.Builder of(Optional<Histogram> stored, Histogram pushed) throws NotAddableException {
         if (stored.isPresent()) {
             requireSameBuckets(stored.get(), pushed);
@@ -33,7 +36,7 @@ final class HistogramSum {
         return ofAlike(stored.map(old -> List.of(old, pushed)).orElse(List.of(pushed)));
     }
 
-    /** Like {@link #of}, for histograms that are known to have the same buckets. */
+    /** Returns the sum of histograms that are known to have the same buckets, without a creation time. */
     static Histogram.Builder ofAlike(List<Histogram> parts) throws NotAddableException {
         HistogramSum sum = new HistogramSum(parts);
         sum.addCountAndSum();
@@ -44,7 +47,10 @@ final class HistogramSum {
         return sum.total;
     }
 
-    /** Lowers the resolution of a sum with whole counts until it has at most this number of native buckets. */
+    /**
+     * Lowers the resolution of a histogram with integer counts until it has at most {@code bucketsMax} native buckets,
+     * or reaches the lowest resolution.
+     */
     static Histogram.Builder within(Histogram.Builder sum, int bucketsMax) throws NotAddableException {
         Histogram.Builder coarser = sum;
         while (coarser.getNegativeDeltaCount() + coarser.getPositiveDeltaCount() > bucketsMax
@@ -100,7 +106,7 @@ final class HistogramSum {
                 }
             }
         }
-        // Some clients leave out the bucket +Inf, which equals the count.
+        // Some clients omit the +Inf bucket, which equals the count.
         Bucket.Builder last = buckets.get(Double.POSITIVE_INFINITY);
         for (Histogram part : parts) {
             if (last != null
@@ -121,7 +127,10 @@ final class HistogramSum {
         }
     }
 
-    /** Clients lower their resolution when they have too many buckets, so the sum has the lowest one. */
+    /**
+     * Adds the native buckets at the lowest resolution of all inputs. Resolutions can differ because clients lower
+     * theirs when they have too many buckets.
+     */
     private void addNative() throws NotAddableException {
         int schema = parts.stream().mapToInt(Histogram::getSchema).min().orElseThrow();
         NativeBucketSum negative = new NativeBucketSum(schema);
@@ -180,12 +189,12 @@ final class HistogramSum {
         return CheckedArithmetic.count(histogram.getSampleCountFloat(), histogram.getSampleCount());
     }
 
-    /** Returns the same bits for 0 and -0, and for each NaN. */
+    /** Returns a bucket's upper bound, normalized so that 0 and -0, and all NaNs, have the same bits. */
     static double bound(Bucket bucket) {
         return Double.isNaN(bucket.getUpperBound()) ? Double.NaN : bucket.getUpperBound() + 0.0;
     }
 
-    /** Returns the sorted bounds without +Inf. */
+    /** Returns the sorted upper bounds of the classic buckets, excluding +Inf. */
     static List<Double> bounds(Histogram histogram) {
         return histogram.getBucketList().stream()
                 .map(HistogramSum::bound)

@@ -10,32 +10,38 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * One family that is to be added to its totals.
+ * A pushed metric family that is to be added to the stored totals.
  *
- * @param family neighbouring series may have equal labels, and are then added to the same total
- * @param isGaugeByRule whether the rule names it among the gauges
+ * @param family the pushed series; adjacent series with equal labels are added to the same total
+ * @param isGaugeByRule true if the aggregation rule lists the family under {@code gauges}
  */
 public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRule) {
-    // The work of a sum. It decides which pushes are refused, so it belongs to the format of the log.
+    // The cost of an addition, in work units. It determines which pushes are rejected, so it is part of the log format.
     private static final int FAMILY_STEPS = 10;
     private static final int COPIED_BYTES_PER_STEP = 64;
     private static final int SERIES_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 2;
 
-    /** Where the values come from. */
+    /** The source of an increment's values, which affects how they are added. */
     public enum Origin {
         PUSH,
-        /** From OTLP. A process with few observations has the highest resolution, so the total of many limits its own. */
+        /**
+         * An OTLP export. The total limits its number of native buckets, because each process with few observations
+         * sends the highest resolution.
+         */
         EXPORT,
-        /** A value from OTLP that is older than its process. It replaces the stored one. */
+        /** An OTLP last-value metric, whose value predates the exporting process. It replaces the stored value. */
         LEVEL,
-        /** See {@link LegacySums}. */
+        /** A push in a format 6 log entry, which {@link LegacySums} applies. */
         LEGACY_PUSH,
-        /** Totals that were stored elsewhere. They keep their creation times, and do not replace the last value of a gauge. */
+        /**
+         * Existing totals that are imported or moved from another group. They keep their creation times, and do not
+         * replace the last value of a gauge.
+         */
         TOTALS
     }
 
-    /** Returns the increment for a family, with its labels as they are. */
+    /** Creates the increment for a family, leaving its labels unchanged. */
     public static Increment of(MetricFamily family, Aggregation aggregation) {
         Optional<String> key = aggregation.gaugeKeyOf(family.name());
         // A pattern such as process_* is not meant for the counters among its metrics.
@@ -46,10 +52,11 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
     }
 
     /**
-     * Returns the stored series with this added. Those that it lacks are copied without decoding.
+     * Adds this increment to a stored family, and returns the new totals. Stored series that were not pushed are copied
+     * without decoding.
      *
-     * @param timeNanos becomes the creation time of new series
-     * @param work is given the size of each piece of work before it is done, in steps of about a tenth of a microsecond; it may throw
+     * @param timeNanos the creation time for new series
+     * @param work called before each operation with its cost, in work units of about 0.1 µs; may throw to abort
      */
     public MetricFamily addTo(
             MetricFamily stored, Origin origin, long timeNanos, Optional<BucketMergePolicy> leniency, LongConsumer work)
@@ -71,7 +78,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                 : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos, leniency), work);
     }
 
-    /** Returns whether the stored series that this lacks are to be removed. */
+    /** Returns whether stored series that are missing from this increment must be removed. */
     public boolean replacesAll(MetricFamily stored) {
         return mode.removesSeries() && !GaugeMode.isIgnoredFor(family.type()) && !isCounter(stored);
     }
@@ -82,7 +89,10 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         return increment.mode.isSum() || GaugeMode.isIgnoredFor(stored.type()) || increment.isCounter(stored);
     }
 
-    /** Without a stated type, the naming convention decides. */
+    /**
+     * Returns whether a stored family is a counter. An untyped family is a counter if its name ends with
+     * {@code _total}, unless the rule lists it as a gauge.
+     */
     private boolean isCounter(MetricFamily stored) {
         return stored.type() == MetricType.COUNTER
                 || (stored.type() == MetricType.UNTYPED && stored.name().endsWith("_total") && !isGaugeByRule);
@@ -128,7 +138,10 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         return totals.build(pushed.metadata());
     }
 
-    /** Clients of Gravel Gateway choose the aggregation with this label. Ignoring it would give them wrong totals. */
+    /**
+     * Rejects the {@code clearmode} label. Gravel Gateway clients select the aggregation mode with this label, so
+     * ignoring it would give them wrong totals.
+     */
     private static void requireNoClearMode(List<Label> labels) throws NotAddableException {
         for (Label label : labels) {
             if (label.name().equals("clearmode")) {

@@ -18,12 +18,15 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what a push adds to which totals. It depends on the stored data only through the types of their names. For one use. */
+/**
+ * Converts the families of a push into the {@link Increment}s to add to the totals. The only stored data that affects
+ * the result is the type of each metric name. Single-use.
+ */
 public final class Increments {
     private static final int SHOWN_MAX = 80;
 
-    // The work to decode a series and to sort it anew, and to find the key of a gauge. This belongs to the format of
-    // the log.
+    // The cost, in work units, of decoding and re-sorting a series, and of looking up a gauge mode. Part of the log
+    // format.
     private static final int SERIES_STEPS = 15;
     private static final int BYTES_PER_STEP = 8;
     private static final int NAMES_PER_STEP = 8;
@@ -43,11 +46,12 @@ public final class Increments {
     }
 
     /**
-     * Returns the increments of a push.
+     * Computes the increments for a push.
      *
-     * @param mayJoin whether untyped parts may become a histogram, whose series have no label {@code le}
-     * @param storedTypes finds the type with which any group has a name
-     * @param work see {@link Increment#addTo}
+     * @param mayJoin true if untyped {@code _bucket}, {@code _sum} and {@code _count} families may be combined into one
+     *     family, whose series have no {@code le} label
+     * @param storedTypes looks up the type under which any group stores a metric name
+     * @param work the work meter callback, as in {@link Increment#addTo}
      */
     public static Increments of(
             List<MetricFamily> pushed,
@@ -70,12 +74,15 @@ public final class Increments {
         return increments;
     }
 
-    /** Returns them in the order of their names. */
+    /** Returns the increments, sorted by family name. */
     public Collection<Increment> all() {
         return byName.values();
     }
 
-    /** Returns a sentence about the first metric that is not treated as its sender or the rule may expect. */
+    /**
+     * Returns a message for the client about the first metric that is handled differently than its sender or the rule's
+     * author may expect.
+     */
     public Optional<String> hint() {
         return hint;
     }
@@ -85,7 +92,7 @@ public final class Increments {
         spendOnMode(name);
         boolean isNamed = aggregation.gauges().containsKey(name);
         if (owner != null && family.type() == MetricType.GAUGE && !isNamed && areCreationTimes(owner, family)) {
-            // Client libraries give both the same HELP text.
+            // Client libraries give a metric and its _created gauge the same HELP text.
             if (family.metadata().help().isEmpty()
                     || !family.metadata().help().equals(owner.metadata().help())) {
                 note(
@@ -103,7 +110,10 @@ public final class Increments {
         byName.put(name, Increment.of(family, aggregation));
     }
 
-    /** Returns the mode that a rule gives a gauge of this name. */
+    /**
+     * Returns the gauge mode that the aggregation settings assign to a family, or {@code LAST} if the family is not a
+     * gauge.
+     */
     public static GaugeMode modeOf(MetricFamily family, Aggregation aggregation, LongConsumer work) {
         if (family.type() != MetricType.GAUGE) {
             return GaugeMode.LAST;
@@ -127,7 +137,7 @@ public final class Increments {
                 .map(family -> Objects.requireNonNull(byName.get(family.name())))
                 .toList();
         if (each.stream().anyMatch(Increment::isGaugeByRule)) {
-            return; // the rule has decided
+            return; // the rule takes precedence
         }
         if (!parts.areDistribution()) {
             String name = each.get(0).family().name();
@@ -148,7 +158,7 @@ public final class Increments {
         }
     }
 
-    /** Returns the increment with the labels of its totals. */
+    /** Returns the increment without the labels that totals omit, with its series sorted by the remaining labels. */
     public static Increment relabelled(Increment increment, Aggregation aggregation, LongConsumer work) {
         MetricFamily family = increment.family();
         if (aggregation.droppedLabels().isEmpty() && !hasEmptyLabel(family)) {

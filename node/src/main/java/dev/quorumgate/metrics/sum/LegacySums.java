@@ -8,9 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Adds pushes up as log entries of format 6 do. They must give the same state at each replay, also where that state is wrong. */
+/**
+ * Aggregates pushes in format 6 log entries. Every replay of these entries must produce the same state, even where that
+ * state is wrong.
+ */
 public final class LegacySums {
-    /** Above this size, a family gets no new series; the existing ones may grow to twice as much. */
+    /** The family size above which new series are rejected. Existing series may grow the family to twice this size. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final int GROWN_BYTES_MAX = 2 * BYTES_MAX;
@@ -20,7 +23,7 @@ public final class LegacySums {
     /**
      * Returns the new totals of the pushed families.
      *
-     * @param stored finds a family of the group by name
+     * @param stored looks up a stored family of the group by name
      */
     public static List<MetricFamily> add(
             Aggregation aggregation,

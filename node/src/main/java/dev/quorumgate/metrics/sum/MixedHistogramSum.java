@@ -13,26 +13,35 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Adds histograms whose buckets differ, as during a release. The total has the buckets of all senders, so that each of its series only grows.
- * A classic bucket that no sender has any more leaves the scrape. It goes on counting, because it would look like a reset if a rollback brought it
- * back with less. The constants belong to the format of the log.
+ * Adds histograms whose buckets differ, as happens while a new version of a job is rolled out. The total has the
+ * buckets of all senders, so that none of its series decreases.
  *
- * @param nativeBucketsMax see {@link HistogramSum#within}
+ * <p>A classic bucket that is no longer pushed is <em>stale</em>, and is eventually hidden from scrapes. It keeps
+ * counting, because a rollback that brought it back with a lower count would look like a reset. The constants are part
+ * of the log format.
+ *
+ * @param nativeBucketsMax the number of native buckets above which the total's resolution is lowered
  */
 record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeBucketsMax) {
     private static final long SHOWN_NANOS = Duration.ofHours(1).toNanos();
     private static final long KEPT_NANOS = Duration.ofDays(30).toNanos();
     private static final int UNSENT_MAX = 300;
 
-    /** From this schema on, a bucket is at most 9 % wide. More is not worth a reset. */
+    /** The lowest schema whose buckets are at most 9% wide. A higher resolution does not justify resetting a total. */
     private static final int FINE_SCHEMA = 3;
 
-    /** A reset loses what was added since the last scrape, so it waits for such a pause, but not for ever. */
+    /**
+     * The gap between pushes that a reset waits for, because a reset loses everything added since the last scrape.
+     * {@link #RESET_LATEST_NANOS} limits the wait.
+     */
     private static final long PAUSE_NANOS = Duration.ofMinutes(2).toNanos();
 
     private static final long RESET_LATEST_NANOS = Duration.ofHours(6).toNanos();
 
-    /** Returns whether the total starts again. Prometheus takes finer native buckets for a reset, so they cannot come in another way. */
+    /**
+     * Returns whether the total must be reset to adopt the pushed buckets. A total cannot get finer native buckets
+     * otherwise, because Prometheus treats them as a reset.
+     */
     boolean restarts(Histogram stored, Histogram pushed) {
         if (!leniency.mayRestart()
                 || !StaleBuckets.areIn(stored)
@@ -41,9 +50,8 @@ record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeB
             return false;
         }
         StaleBuckets unsent = StaleBuckets.of(stored);
-        return unsent.nativeSince() != 0
-                && timeNanos - unsent.nativeSince()
-                        >= (timeNanos - unsent.addedNanos() >= PAUSE_NANOS ? SHOWN_NANOS : RESET_LATEST_NANOS);
+        long resetAfterNanos = timeNanos - unsent.addedNanos() >= PAUSE_NANOS ? SHOWN_NANOS : RESET_LATEST_NANOS;
+return unsent.nativeSince() != 0 && timeNanos - unsent.nativeSince() >= resetAfterNanos;
     }
 
     private static boolean needsNativeBuckets(Histogram stored, Histogram pushed) {
@@ -63,14 +71,15 @@ record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeB
             return HistogramSum.within(HistogramSum.ofAlike(List.of(stored, pushed)), nativeBucketsMax);
         }
         if (HistogramSum.count(pushed) == 0) {
-            return stored.toBuilder(); // an idle sender says nothing about buckets
+            return stored.toBuilder(); // an idle sender does not affect the buckets
         }
         leniency.work().accept(stepsToConvert(stored) + stepsToConvert(pushed));
         StaleBuckets before = StaleBuckets.of(stored);
         Histogram.Builder total =
                 HistogramSum.within(HistogramSum.ofAlike(alike(withHidden(stored, before), pushed)), nativeBucketsMax);
         SortedMap<Double, StaleBuckets.Classic> unsent = hideUnsent(total, Set.copyOf(sent), before);
-        new StaleBuckets(isNeeded ? 0 : before.nativeSince() == 0 ? timeNanos : before.nativeSince(), timeNanos, unsent)
+        long staleSince = before.nativeSince() == 0 ? timeNanos : before.nativeSince();
+new StaleBuckets(isNeeded ? 0 : staleSince, timeNanos, unsent)
                 .writeTo(total);
         if (unsent.values().stream().anyMatch(this::isShown)
                 || (HistogramSum.isNative(stored) && !HistogramSum.isNative(pushed))) {
@@ -79,7 +88,10 @@ record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeB
         return total;
     }
 
-    /** The work for a usual number of buckets is part of that to decode them. */
+    /**
+     * Returns the extra work units for rebucketing a histogram. The decoding cost already covers a typical number of
+     * buckets.
+     */
     private static long stepsToConvert(Histogram part) {
         return 4L * Math.max(0, part.getPositiveDeltaCount() + part.getNegativeDeltaCount() - UNSENT_MAX);
     }
@@ -107,7 +119,10 @@ record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeB
         return parts;
     }
 
-    /** Removes the classic buckets that were not sent for long, and returns all that are unsent and still kept. */
+    /**
+     * Removes from {@code total} the classic buckets that have not been pushed recently, and returns all stale buckets
+     * that are still tracked.
+     */
     private SortedMap<Double, StaleBuckets.Classic> hideUnsent(
             Histogram.Builder total, Set<Double> sent, StaleBuckets before) {
         SortedMap<Double, StaleBuckets.Classic> unsent = new TreeMap<>();

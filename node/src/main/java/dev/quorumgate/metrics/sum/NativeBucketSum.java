@@ -12,12 +12,15 @@ import java.util.function.IntToDoubleFunction;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
 
-/** Adds the native buckets of one sign. Spans are in ascending order, so each addition merges two sorted arrays. */
+/**
+ * Accumulates either the positive or the negative buckets of native histograms. Spans are in ascending order, so each
+ * addition merges two sorted arrays.
+ */
 final class NativeBucketSum {
-    /** Beyond the bucket of any double at the highest resolution. */
+    /** The bucket index limit, which exceeds the index of any double at the highest resolution. */
     private static final int INDEX_MAX = 1 << 19;
 
-    /** Each push to a series decodes all its buckets. */
+    /** The bucket count is limited because each push to a series decodes all its buckets. */
     private static final int BUCKETS_MAX = 10_000;
 
     private final int schema;
@@ -31,7 +34,7 @@ final class NativeBucketSum {
         this.schema = schema;
     }
 
-    /** Returns the negative buckets of a histogram, at a resolution that is not higher than its own. */
+    /** Returns a histogram's negative buckets at the given schema, which must not exceed the histogram's schema. */
     static NativeBucketSum ofNegative(Histogram histogram, int schema) throws NotAddableException {
         NativeBucketSum sum = new NativeBucketSum(schema);
         sum.addNegative(histogram);
@@ -86,7 +89,10 @@ final class NativeBucketSum {
         return counts;
     }
 
-    /** Adds buckets with at least the resolution of this sum. Each step down joins the buckets 2i-1 and 2i into bucket i. */
+    /**
+     * Adds buckets whose schema is at least this sum's schema. Lowering the schema by one merges buckets 2i-1 and 2i
+     * into bucket i.
+     */
     void add(int theirSchema, List<BucketSpan> spans, double[] more) throws NotAddableException {
         int[] oldIndexes = indexes;
         double[] oldCounts = counts;
@@ -119,7 +125,10 @@ final class NativeBucketSum {
         }
     }
 
-    /** Takes buckets of the same resolution away, which may leave empty ones. Returns false if one has too little for that. */
+    /**
+     * Subtracts buckets of the same resolution, which may leave empty buckets. Returns false if a count would become
+     * negative.
+     */
     boolean subtract(NativeBucketSum less) {
         for (int i = 0; i < less.size; i++) {
             int own = Arrays.binarySearch(indexes, 0, size, less.indexes[i]);

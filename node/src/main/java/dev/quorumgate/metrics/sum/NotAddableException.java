@@ -2,7 +2,7 @@ package dev.quorumgate.metrics.sum;
 
 import dev.quorumgate.common.text.Utf16;
 
-/** A push cannot be added to the stored values. The message is for the client. */
+/** Thrown if a push cannot be added to the stored totals. The message is returned to the client. */
 public final class NotAddableException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -19,12 +19,12 @@ public final class NotAddableException extends Exception {
         this.isTooLarge = isTooLarge;
     }
 
-    /** Returns the beginning of the message for a metric or a series. */
+    /** Returns the error message prefix that names a metric or series. */
     static String subject(String metric) {
         return "cannot add up " + Utf16.cut(metric, SHOWN_MAX) + ": ";
     }
 
-    /** Returns the same refusal with the metric or the series that it concerns. */
+    /** Returns a new exception whose message also names the affected metric or series. */
     public NotAddableException about(String metric) {
         return new NotAddableException(subject(metric) + getMessage());
     }

@@ -12,18 +12,19 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Gives a histogram buckets that it lacks. An observation counts at the upper bound of the bucket that it is in. So no new bucket has too much, and a
- * quantile stays within the bucket that the sender has reported. Without any buckets, all observations count at their mean.
+ * Estimates the counts of buckets that a histogram lacks. Each observation is assumed to lie at the upper bound of its
+ * bucket, so no new bucket is overcounted, and a quantile stays within the bucket that the sender reported. If the
+ * histogram has no buckets, all observations are assumed to equal their mean.
  */
 final class Rebucketing {
     private static final double LN_2 = StrictMath.log(2);
 
-    /** A bound of a native bucket must fall into that bucket, despite rounding. */
+    /** The tolerance that keeps a native bucket's bound inside that bucket despite rounding errors. */
     private static final double ROUNDING = 1e-6;
 
     private Rebucketing() {}
 
-    /** Returns the histogram with all these classic buckets. */
+    /** Returns the histogram with a classic bucket added for each of the given bounds that it lacks. */
     static Histogram withBounds(Histogram histogram, SortedSet<Double> bounds) throws NotAddableException {
         Set<Double> own = new HashSet<>(HistogramSum.bounds(histogram));
         Histogram.Builder wider = histogram.toBuilder();
@@ -49,7 +50,7 @@ final class Rebucketing {
                 .build();
     }
 
-    /** Returns the histogram with native buckets that can be added to those of another one. */
+    /** Returns the histogram with native buckets that can be added to the native buckets of {@code other}. */
     static Histogram withNativeBucketsLike(Histogram histogram, Histogram other) throws NotAddableException {
         boolean isNative = HistogramSum.isNative(histogram);
         if (isNative && histogram.getZeroThreshold() == other.getZeroThreshold()) {
@@ -61,7 +62,7 @@ final class Rebucketing {
         double zeros = 0;
         double previous = 0;
         for (Map.Entry<Double, Double> each : (isNative ? ofNative(histogram) : ofClassic(histogram)).entrySet()) {
-            // Prometheus too takes an observation above all bounds for the highest bound.
+            // As in Prometheus, an observation above all finite bounds is placed at the highest bound.
             double value = Double.isFinite(each.getKey()) ? each.getKey() : previous;
             previous = value;
             if (Math.abs(value) <= other.getZeroThreshold() || value == 0) {
@@ -92,7 +93,7 @@ final class Rebucketing {
         return result.build();
     }
 
-    /** Returns the number of observations by the upper bound of their bucket. */
+    /** Returns the non-cumulative count of each classic bucket, keyed by upper bound. */
     private static NavigableMap<Double, Double> ofClassic(Histogram histogram) {
         double count = HistogramSum.count(histogram);
         NavigableMap<Double, Double> observations = new TreeMap<>();

@@ -9,20 +9,22 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Combines the totals of a backup or of a deletion with the present ones. A total that was created later has none of their counts, so they are
- * added. The sum gets the creation time of the saved total, so they are never added again, from this backup or from another one.
+ * Merges saved totals, from a backup or the trash, into the current totals, and holds the result. A total created after
+ * the save contains none of the saved counts, so they are added. The sum takes the saved total's creation time, so that
+ * no later restore, from any backup, adds them again.
  *
- * @param changed the series that are to be written
- * @param hasStored whether some of them are as the backup has them
- * @param hasAdded whether some of them are sums
- * @param hasKept whether a present series differs from the saved one, and stays
+ * @param changed the series to write
+ * @param hasStored true if some changed series take their saved value
+ * @param hasAdded true if some changed series are the sum of the saved and the current value
+ * @param hasKept true if some current series are kept instead of their saved version
  */
 public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, boolean hasAdded, boolean hasKept) {
     /**
-     * How the saved totals relate to the present ones.
+     * Describes when and why totals were saved, relative to the current totals.
      *
-     * @param wasDeleted whether they were deleted at that time. A present total then has their counts only if an import has brought it back
-     * @param isPushedSince whether the present family was pushed later than the saved one
+     * @param wasDeleted true if the totals were deleted at {@code savedAtNanos}; a current total then contains their
+     *     counts only if an import has restored it
+     * @param isPushedSince true if the current family was pushed later than the saved family
      */
     public record Age(long savedAtNanos, boolean wasDeleted, boolean isPushedSince) {
         private boolean hasBegunAgain(Metric before, Metric since, boolean isAddedGauge) {
@@ -35,9 +37,9 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
     }
 
     /**
-     * Combines two families of the same type.
+     * Merges a saved family into the current family of the same type.
      *
-     * @param present only series that {@code saved} has too
+     * @param present the current family, restricted to the series that {@code saved} also has
      */
     public static RestoredTotalsMerger combine(MetricFamily saved, MetricFamily present, GaugeMode mode, Age age)
             throws NotAddableException {
@@ -68,13 +70,14 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
             Metric since = CheckedArithmetic.value(now);
             hasNow = now.nextMetric();
             boolean hasBegunAgain = age.hasBegunAgain(before, since, isAddedGauge);
-            // A total can grow without a later push time, as by an import or while the time of the log stands still.
+            // A total can grow without a later push time, for example through an import or while the log's time stands
+            // still.
             boolean isOutdated =
                     !isPushedSince && createdNanos(since) == createdNanos(before) && count(since) <= count(before);
             Metric next = isOutdated ? before : since;
             if (hasBegunAgain || isExtreme) {
                 try {
-                    // Deletions can be undone in any order, and the sum keeps the creation time of its first term.
+                    // Deletions can be undone in any order, and the sum keeps the creation time of its first operand.
                     next = hasBegunAgain && createdNanos(since) < createdNanos(before)
                             ? sum.add(Optional.of(since), before)
                             : sum.add(Optional.of(before), since);
@@ -93,7 +96,7 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
         return new RestoredTotalsMerger(changed.build(present.metadata()), hasStored, hasAdded, hasKept);
     }
 
-    /** Returns whether the first series of a family has a creation time. A total has one, and a level has none. */
+    /** Returns whether a family's first series has a creation time. Totals have one, and last-value metrics do not. */
     public static boolean hasCreationTime(MetricFamily family) throws NotAddableException {
         MetricCursor first = family.cursor();
         return first.nextMetric() && createdNanos(CheckedArithmetic.value(first)) != 0;
@@ -111,7 +114,7 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
                 : metric.getCounter().getValue();
     }
 
-    /** Returns 0 for a series without a creation time, such as a gauge. */
+    /** Returns a series' creation time in Unix nanoseconds, or 0 if it has none, as for a gauge. */
     private static long createdNanos(Metric metric) {
         Timestamp created = metric.hasCounter()
                 ? metric.getCounter().getCreatedTimestamp()

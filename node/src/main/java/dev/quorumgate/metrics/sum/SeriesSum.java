@@ -11,9 +11,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Adds one pushed series to its total. The total has its own creation time, because Prometheus would take that of each sender for a reset.
+ * Adds one pushed series to its total. The total has its own creation time, because Prometheus would interpret each
+ * sender's different creation time as a reset.
  *
- * @param timeNanos the creation time of new totals
+ * @param timeNanos the creation time for new totals
  */
 record SeriesSum(
         MetricType type,
@@ -21,7 +22,7 @@ record SeriesSum(
         Increment.Origin origin,
         long timeNanos,
         Optional<BucketMergePolicy> leniency) {
-    /** Twice the default of the SDKs of OpenTelemetry. This belongs to the format of the log. */
+    /** The native bucket limit for OTLP totals: twice the OpenTelemetry SDK default. Part of the log format. */
     private static final int EXPORTED_BUCKETS_MAX = 320;
 
     Metric add(Optional<Metric> stored, Metric pushed) throws NotAddableException {
@@ -59,7 +60,9 @@ record SeriesSum(
         return total.build();
     }
 
-    /** Like a counter that is a level, it has no creation time. */
+    /**
+     * Returns the new value of a last-value summary or histogram. Like a last-value counter, it has no creation time.
+     */
     private Metric level(Optional<Metric> stored, Metric pushed) throws NotAddableException {
         if (stored.filter(old -> CumulativeToDelta.isAhead(old, pushed)).isPresent()) {
             leniency.ifPresent(lenient -> lenient.warnings().accept(Warning.Kind.LEVEL_FELL));
@@ -79,7 +82,7 @@ record SeriesSum(
         if (mode.isSum()) {
             return stored.isPresent() ? sum(stored.get(), pushed) : CheckedArithmetic.finite(value);
         }
-        return Double.isNaN(value) ? Double.NaN : value; // processors may change the bits of other NaNs
+        return Double.isNaN(value) ? Double.NaN : value; // CPUs may change the bits of other NaNs
     }
 
     private Counter.Builder counter(Optional<Counter> stored, Counter pushed) throws NotAddableException {
@@ -101,7 +104,7 @@ record SeriesSum(
         return total.setValue(sum(total.getValue(), pushed.getValue()));
     }
 
-    /** Quantiles cannot be combined, so they are dropped. */
+    /** Adds a summary's count and sum to the total. Quantiles cannot be aggregated, so they are dropped. */
     private Summary.Builder summary(Optional<Summary> stored, Summary pushed) throws NotAddableException {
         Summary.Builder total = stored.map(Summary::toBuilder)
                 .orElseGet(() -> Summary.newBuilder()

@@ -9,19 +9,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The buckets of a total that its latest sender lacks. They are stored in a field of the histogram that Prometheus ignores, so they go wherever
- * their series goes. Times are Unix nanoseconds.
+ * The buckets of a histogram total that its latest push lacked. They are stored in a protobuf field of the histogram
+ * that Prometheus ignores, so they always move with their series. Times are Unix nanoseconds.
  *
- * @param nativeSince since when no sender has needed the native buckets as they are; 0 if the latest one has
- * @param addedNanos the time of the latest addition
- * @param classic by their bounds
+ * @param nativeSince the time since which no push has needed the current native bucket layout, or 0 if the latest push
+ *     needed it
+ * @param addedNanos the time of the latest addition to the total
+ * @param classic the stale classic buckets, keyed by upper bound
  */
 record StaleBuckets(long nativeSince, long addedNanos, SortedMap<Double, Classic> classic) {
     private static final int FIELD = 9091;
     private static final int HEAD_BYTES = 2 * Long.BYTES;
     private static final int BUCKET_BYTES = Long.BYTES + 2 * Double.BYTES;
 
-    /** A cumulative count, which goes on while scrapes do not show its bucket. */
+    /** A stale classic bucket. Its cumulative count keeps growing even while the bucket is hidden from scrapes. */
     record Classic(long since, double count) {}
 
     static StaleBuckets of(Histogram total) {

@@ -6,11 +6,13 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
-/** Finds the cluster times in the value of a total: its creation time, and those of its {@link StaleBuckets}. */
+/**
+ * Rewrites the cluster-assigned timestamps in a total: its creation time, and the times in its {@link StaleBuckets}.
+ */
 public final class TotalTimestamps {
     private TotalTimestamps() {}
 
-    /** Applies a function of Unix nanoseconds. */
+    /** Returns a copy of a total with a function applied to each timestamp, in Unix nanoseconds. */
     public static Metric.Builder mapped(Metric total, LongUnaryOperator map) {
         Metric.Builder next = total.toBuilder();
         if (total.getCounter().hasCreatedTimestamp()) {

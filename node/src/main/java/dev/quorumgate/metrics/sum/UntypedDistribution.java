@@ -18,7 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** The untyped families {@code x_bucket}, {@code x_sum} and {@code x_count} of one push. Together they are a histogram or a summary without its TYPE line. */
+/**
+ * The untyped families {@code x_bucket}, {@code x_sum} and {@code x_count} of one push. Together they form a histogram
+ * or summary that was sent without a TYPE line.
+ */
 final class UntypedDistribution {
     private static final String BUCKET = "_bucket";
     private static final String SUM = "_sum";
@@ -37,7 +40,10 @@ final class UntypedDistribution {
         this.name = name;
     }
 
-    /** Returns the families with such names, grouped by the name before the suffix. */
+    /**
+     * Finds the untyped families whose names end with {@code _bucket}, {@code _sum} or {@code _count}, and groups them
+     * by base name.
+     */
     static Collection<UntypedDistribution> in(List<MetricFamily> pushed) {
         Map<String, UntypedDistribution> byName = new TreeMap<>();
         for (MetricFamily family : pushed) {
@@ -61,7 +67,10 @@ final class UntypedDistribution {
         return bySuffix.values();
     }
 
-    /** Returns false for a name such as {@code file_count} that stands alone. That is as likely to be a gauge. */
+    /**
+     * Returns whether the families look like a histogram or summary. A lone family such as {@code file_count} does not,
+     * because it is just as likely a gauge.
+     */
     boolean areDistribution() {
         MetricFamily buckets = bySuffix.get(BUCKET);
         if (buckets == null) {
@@ -72,7 +81,7 @@ final class UntypedDistribution {
                 && first.labels().stream().anyMatch(label -> label.name().equals(BOUND));
     }
 
-    /** Returns whether the joined family would collide with one of these. */
+    /** Returns whether the combined histogram or summary would collide with a stored family. */
     boolean collideWith(Function<String, Optional<MetricType>> types) {
         return types.apply(name).filter(other -> other != type()).isPresent()
                 || SUFFIXES.stream()
@@ -83,7 +92,7 @@ final class UntypedDistribution {
         return bySuffix.containsKey(BUCKET) ? MetricType.HISTOGRAM : MetricType.SUMMARY;
     }
 
-    /** Returns the family that the TYPE line would have given. */
+    /** Combines the families into the histogram or summary that a TYPE line would have produced. */
     MetricFamily joined() throws NotAddableException {
         Map<PushedMetric, Histogram.Builder> series = new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
         for (Map.Entry<String, MetricFamily> part : bySuffix.entrySet()) {

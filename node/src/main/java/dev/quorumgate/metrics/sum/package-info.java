@@ -1,6 +1,6 @@
 /**
- * Adds pushed values to stored ones. This is state machine code: its results, byte for byte, belong to the format of
- * the log.
+ * Aggregates pushed values into stored totals. This code runs in the state machine, so its results are part of the log
+ * format, byte for byte.
  */
 @NullMarked
 package dev.quorumgate.metrics.sum;

@@ -5,13 +5,13 @@ import dev.quorumgate.metrics.format.NameRules;
 import java.util.Optional;
 
 /**
- * How names that are not legacy names are escaped for a scraper, which selects the scheme in its {@code Accept} header. Legacy names are
- * never changed.
+ * The schemes for escaping metric and label names that are outside the legacy Prometheus character set. A scraper
+ * selects the scheme in its {@code Accept} header. Legacy names are never changed.
  *
- * <p>A label name with a colon breaks scrapes of the Pushgateway, which does not escape it; here it is escaped.
+ * <p>A colon in a label name is also escaped. The Pushgateway leaves it unescaped, which breaks its scrapes.
  */
 public enum Escaping {
-    /** As they are; the text formats quote them. */
+    /** Leaves names unchanged. The text formats quote them instead. */
     ALLOW_UTF8("allow-utf-8") {
         @Override
         String escape(String name, boolean colonAllowed) {
@@ -19,7 +19,7 @@ public enum Escaping {
         }
     },
 
-    /** An underscore for each character that legacy names lack. */
+    /** Replaces each non-legacy character with an underscore. */
     UNDERSCORES("underscores") {
         @Override
         void append(StringBuilder out, int character, boolean isLegacy) {
@@ -27,7 +27,7 @@ public enum Escaping {
         }
     },
 
-    /** {@code _dot_} for a dot, two underscores for an underscore and for all others. */
+    /** Replaces a dot with {@code _dot_}, and an underscore or any other non-legacy character with two underscores. */
     DOTS("dots") {
         @Override
         void append(StringBuilder out, int character, boolean isLegacy) {
@@ -41,7 +41,7 @@ public enum Escaping {
         }
     },
 
-    /** Reversible, see {@link EscapedName}. */
+    /** Replaces each non-legacy character with its hexadecimal code point, which {@link EscapedName} can reverse. */
     VALUES("values") {
         @Override
         String prefix() {
@@ -66,7 +66,10 @@ public enum Escaping {
         this.word = word;
     }
 
-    /** The scheme of this name in an {@code Accept} header. */
+    /**
+     * Returns the scheme for the {@code escaping} parameter of an {@code Accept} header, or empty if the value is
+     * unknown.
+     */
     static Optional<Escaping> of(String word) {
         for (Escaping each : values()) {
             if (each.word.equals(word)) {
@@ -76,17 +79,15 @@ public enum Escaping {
         return Optional.empty();
     }
 
-    /** The name in headers. */
+    /** Returns the scheme's name in {@code Accept} and {@code Content-Type} headers. */
     public String word() {
         return word;
     }
 
-    /** The name of a metric, for the scraper. */
     public String metricName(String name) {
         return NameRules.LEGACY.allowsMetric(name) ? name : escape(name, true);
     }
 
-    /** The name of a label, for the scraper. */
     public String labelName(String name) {
         return NameRules.LEGACY.allowsLabel(name) ? name : escape(name, false);
     }
@@ -95,7 +96,7 @@ public enum Escaping {
         StringBuilder escaped = new StringBuilder(prefix());
         for (int i = 0; i < name.length(); i += Character.charCount(name.codePointAt(i))) {
             int character = name.codePointAt(i);
-            // The position in the name, without the prefix: a digit at the start is always escaped.
+            // The position excludes the prefix, so a leading digit is always escaped.
             boolean legacy = i == 0
                     ? NameRules.isStart(character, colonAllowed)
                     : NameRules.isContinuation(character, colonAllowed);
@@ -104,12 +105,16 @@ public enum Escaping {
         return escaped.toString();
     }
 
-    /** What an escaped name begins with. */
+    /** Returns the prefix that marks a name as escaped. */
     String prefix() {
         return "";
     }
 
-    /** Appends the replacement for a character; {@code isLegacy} says whether a legacy name may have it there. */
+    /**
+     * Appends the escaped form of a character.
+     *
+     * @param isLegacy true if a legacy name allows the character at its position
+     */
     void append(StringBuilder out, int character, boolean isLegacy) {
         out.appendCodePoint(character);
     }

@@ -9,28 +9,28 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The format of the response to a scrape, and the escaping of names.
+ * The encoding and the name escaping scheme of a scrape response.
  *
- * <p>As in the Pushgateway, the clauses of {@code Accept} are tried by descending quality, and an unknown header is
- * answered with text. OpenMetrics 1.0, which the Pushgateway does not offer, is one more format among those.
+ * <p>As in the Pushgateway, {@code Accept} clauses are tried in order of descending quality, and the text format is the
+ * fallback. Unlike in the Pushgateway, OpenMetrics 1.0 is also offered.
  *
- * @param encoding of families
- * @param escaping of names that are not legacy names; part of the {@code Content-Type}
- * @param hasTextAlternative whether the scraper prefers OpenMetrics, but also accepts the text format
+ * @param encoding the wire format of the families
+ * @param escaping the scheme for non-legacy names, which is reported in the {@code Content-Type}
+ * @param hasTextAlternative true if the scraper prefers OpenMetrics, but also accepts the text format
  */
 public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean hasTextAlternative) {
     public ExpositionFormat(Encoding encoding, Escaping escaping) {
         this(encoding, escaping, false);
     }
 
-    /** The formats that families are written in. */
+    /** The wire formats of a scrape response. */
     public enum Encoding {
         TEXT("text/plain; version=0.0.4; charset=utf-8"),
         OPENMETRICS("application/openmetrics-text; version=1.0.0; charset=utf-8"),
         PROTOBUF(protobuf("delimited")),
-        /** Readable protobuf, on many lines. */
+        /** Human-readable protobuf, with one line per field. */
         PROTOBUF_TEXT(protobuf("text")),
-        /** Readable protobuf, one line for each family. */
+        /** Human-readable protobuf, with one line per family. */
         PROTOBUF_COMPACT_TEXT(protobuf("compact-text"));
 
         private final String contentType;
@@ -44,19 +44,23 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
         }
     }
 
-    /** The format for the first {@code Accept} header line; empty for none. */
+    /**
+     * Selects the response format for a scrape request.
+     *
+     * @param accept the first {@code Accept} header line, or an empty string if there is none
+     */
     public static ExpositionFormat negotiate(String accept) {
         List<Clause> clauses = new ArrayList<>();
         for (String text : accept.split(",", -1)) {
             clauses.add(Clause.parse(text));
         }
-        // Stable: clauses of one quality keep their order.
+        // The sort is stable, so clauses of equal quality keep their order.
         clauses.sort(
                 Comparator.comparingDouble((Clause clause) -> clause.quality).reversed());
-        // Prometheus 2 sends no escaping. From OpenMetrics it would store le="1.0", and from the Pushgateway's text
-        // le="1"; Prometheus 3 stores le="1.0" for both.
+        // Prometheus 2, which sends no escaping parameter, gets the text format. It would store le="1.0" from
+        // OpenMetrics, but le="1" from the Pushgateway's text. Prometheus 3 stores le="1.0" for both.
         boolean takesText = clauses.stream().anyMatch(Clause::takesText);
-        // As in the Pushgateway, a clause without escaping uses that of the clause before it.
+        // As in the Pushgateway, a clause without an escaping parameter inherits it from the previous clause.
         Escaping escaping = Escaping.UNDERSCORES;
         for (Clause clause : clauses) {
             if (clause.quality > 0) {
@@ -72,12 +76,12 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
         return new ExpositionFormat(Encoding.TEXT, escaping);
     }
 
-    /** The {@code Content-Type} of the answer. */
+    /** Returns the {@code Content-Type} of the scrape response. */
     public String contentType() {
         return encoding.contentType + "; escaping=" + escaping.word();
     }
 
-    /** Text with the same names. */
+    /** Returns the text format with the same escaping scheme. */
     public ExpositionFormat asText() {
         return new ExpositionFormat(Encoding.TEXT, escaping);
     }

@@ -14,39 +14,40 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Escapes the label names in the metrics of one family for a scraper of legacy names. Escaping may result in duplicate labels or series, which
- * scrapers refuse: then the series without escaped names is kept, or else the first one. Used by one thread, for one response.
+ * Escapes the label names of one family for a scraper that accepts only legacy names. Escaping can produce duplicate
+ * labels or series, which scrapers reject. A series with duplicate labels is dropped. Among duplicate series, the one
+ * that needed no escaping is kept, or else the first.
  *
- * <p>It reads the metrics several times, and keeps one bit for each series.
+ * <p>Reads the metrics several times, and keeps one bit per series. Not thread-safe; serves a single response.
  */
 public final class FamilyEscaper {
     private static final String METRIC_NAME = "__name__";
 
-    /** With more label names than this, some are assumed to become equal. */
+    /** The number of distinct label names above which a collision is assumed instead of searched for. */
     private static final int LABEL_NAMES_MAX = 1000;
 
-    /** The number of series that are compared at a time. Their hashes take at most a thirty-second of the heap. */
+    /** The number of series compared in one round. Their hashes take at most 1/32 of the heap. */
     private static final long COMPARED_MAX = Runtime.getRuntime().maxMemory() / 1024;
 
-    /** The metrics of a family in all groups. */
+    /** Supplies the series of one family from all groups. */
     public interface Source {
-        /** Visits them, always in the same order. */
+        /** Visits each group's part of the family, always in the same order. */
         void forEach(Consumer<MetricFamily> action);
     }
 
     private final Source source;
     private final Escaping escaping;
 
-    /** The label names by their escaped names. */
+    /** The original label names, keyed by escaped name. */
     private final Map<String, String> labelNames = new HashMap<>();
 
-    /** The positions of the series that are left out. */
+    /** The positions of the series that are omitted from the scrape. */
     private final BitSet dropped = new BitSet();
 
     private boolean mayNamesCollide;
     private int seriesCount;
 
-    /** Finds the series that must be left out. */
+    /** Creates the escaper, and scans the source for series that must be omitted. */
     public FamilyEscaper(Source source, Escaping escaping) {
         this(source, escaping, COMPARED_MAX);
     }
@@ -61,7 +62,7 @@ public final class FamilyEscaper {
         }
     }
 
-    /** Whether a metric ahead of the cursor has a label name that is not a legacy name. */
+    /** Returns whether any of the cursor's remaining metrics has a non-legacy label name. */
     public static boolean hasForeignLabels(MetricCursor metric) {
         while (metric.nextMetric()) {
             if (isForeign(metric)) {
@@ -71,17 +72,20 @@ public final class FamilyEscaper {
         return false;
     }
 
-    /** Whether series are left out. */
+    /** Returns whether any series is omitted because escaping would produce a duplicate. */
     public boolean hasDroppedSeries() {
         return !dropped.isEmpty();
     }
 
-    /** Whether any series is left. */
+    /** Returns whether any series remains after duplicates are dropped. */
     public boolean hasSeries() {
         return dropped.cardinality() < seriesCount;
     }
 
-    /** Visits each series that is left, as a family of its own. Labels keep their order, as in the Pushgateway. */
+    /**
+     * Visits each remaining series, with escaped label names, as a single-series family. Labels keep their order, as in
+     * the Pushgateway.
+     */
     public void forEachEscaped(Consumer<MetricFamily> action) {
         MetricFamily.Builder escaped = new MetricFamily.Builder();
         int[] position = {0};
@@ -95,7 +99,10 @@ public final class FamilyEscaper {
         });
     }
 
-    /** Drops a series that would have a label twice. Two series can only become equal if two label names do. */
+    /**
+     * Drops a series if escaping would duplicate one of its labels. Also records whether any two label names collide,
+     * because only then can two series become equal.
+     */
     private void survey(List<Label> labels, int position) {
         seriesCount++;
         for (int i = 0; i < labels.size() && !mayNamesCollide; i++) {
@@ -108,7 +115,7 @@ public final class FamilyEscaper {
         }
     }
 
-    /** Compares the series whose hashes belong to this round. */
+    /** Drops the duplicates among the series whose hashes fall into the given round. */
     private void dropDuplicates(int round, int rounds) {
         HashedKeys.use(taken -> {
             for (boolean legacy : new boolean[] {true, false}) {

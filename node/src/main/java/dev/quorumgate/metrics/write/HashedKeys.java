@@ -3,28 +3,34 @@ package dev.quorumgate.metrics.write;
 import java.util.function.Consumer;
 
 /**
- * A set of 64-bit hashes, for finding the names and series that escaping makes equal. It is the only memory of a scrape that grows with the
- * store, so the process has one at a time.
+ * A set of 64-bit hashes, used to find names and series that collide after escaping. It is the only part of a scrape's
+ * memory that grows with the stored data, so only one instance exists at a time.
  */
 public final class HashedKeys {
     private static final Object TURN = new Object();
     private static final int TABLE_BITS = 6;
 
-    /** Many small tables with open addressing, because a nearly full heap may have no place for a large array. 0 is a free slot. */
+    /**
+     * Many small open-addressing tables, because a nearly full heap may have no space for one large array. A slot that
+     * holds 0 is free.
+     */
     private final long[][] tables = new long[1 << TABLE_BITS][4];
 
     private final int[] sizes = new int[tables.length];
 
     private HashedKeys() {}
 
-    /** Runs work with an empty set, when no other thread has one. The work must not wait for a client. */
+    /**
+     * Runs an action with a new, empty set, after waiting until no other thread uses a set. The action holds a global
+     * lock, so it must not wait for a client.
+     */
     public static void use(Consumer<HashedKeys> work) {
         synchronized (TURN) {
             work.accept(new HashedKeys());
         }
     }
 
-    /** Adds a hash. Returns false if the set has it already. */
+    /** Adds a hash. Returns false if the set already contains it. */
     public boolean add(long hash) {
         int table = tableOf(hash);
         long[] slots = tables[table];

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks what OpenMetrics forbids and the text format allows. Such a scrape could be written in OpenMetrics only without some of the
- * series.
+ * Detects names and values that the text format allows but OpenMetrics forbids. A scrape that contains them could be
+ * written in OpenMetrics only by omitting series.
  *
  * <p>Source: OpenMetrics 1.0, "Data model" and "Metric types".
  */
@@ -24,18 +24,21 @@ public final class OpenMetricsRules {
 
     private OpenMetricsRules() {}
 
-    /** The families of an answer. */
+    /** Looks up the types of the families in a scrape response. */
     public interface Types {
-        /** Returns the type of the family with this name; empty if there is none. */
+        /** Returns the type of the named family, or empty if the response has no such family. */
         Optional<MetricType> of(String name);
     }
 
-    /** Whether OpenMetrics forbids any values in a family of this name and type. */
+    /** Returns whether OpenMetrics restricts the values of a family with this name and type. */
     public static boolean restrictValues(String name, MetricType type) {
         return !type.isPlain() || !TextDialect.family(name, type).equals(name);
     }
 
-    /** Whether OpenMetrics allows all values of a family that is exposed with a type that fits its own. */
+    /**
+     * Returns whether OpenMetrics allows all values of a family when it is exposed as {@code type}, which must be
+     * compatible with its stored type.
+     */
     public static boolean allowValues(MetricFamily family, MetricType type) {
         if (!restrictValues(family.name(), type)) {
             return true;
@@ -48,17 +51,19 @@ public final class OpenMetricsRules {
         return true;
     }
 
-    /** Whether a counter has to be exposed as {@code unknown}, because its name lacks the suffix {@code _total}. */
+    /**
+     * Returns whether a counter must be exposed as {@code unknown}, because its name lacks the {@code _total} suffix.
+     */
     public static boolean losesCounterType(String name, MetricType type) {
         return type == MetricType.COUNTER && TextDialect.family(name, type).equals(name);
     }
 
-    /** Whether a family of this name and type can expose exemplars. */
+    /** Returns whether a family with this name and type can expose exemplars. */
     public static boolean allowExemplars(String name, MetricType type) {
         return type.hasBuckets() || (type == MetricType.COUNTER && TextDialect.OPENMETRICS.hasExemplars(name));
     }
 
-    /** Whether a counter or a classic bucket of the family has a valid exemplar. */
+    /** Returns whether any counter or classic bucket in the family has a valid exemplar. */
     public static boolean hasExemplars(MetricFamily family) {
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
             if (hasExemplar(family.type(), metric)) {
@@ -82,15 +87,17 @@ public final class OpenMetricsRules {
         return false;
     }
 
-    /** Whether a family may have this unit: it must be the end of its name, also in protobuf. */
+    /**
+     * Returns whether a family may declare this unit. The unit must be a suffix of the family name, even in protobuf.
+     */
     public static boolean allowUnit(String name, MetricType type, String unit) {
         return TextDialect.family(name, type).endsWith("_" + unit);
     }
 
     /**
-     * Whether a name may be used beside the others: no two families may have samples of one name.
+     * Returns whether a family's OpenMetrics sample names are free of collisions with other families.
      *
-     * @param types of all names, this one among them
+     * @param types the types of all families in the response, including the checked family
      */
     public static boolean allowName(String name, MetricType type, Types types) {
         if (type.hasSumAndCount()) {
@@ -104,7 +111,7 @@ public final class OpenMetricsRules {
                         && !isCreated(family, types));
     }
 
-    /** Whether a summary or histogram has this name for its sums, counts or buckets. */
+    /** Returns whether a summary or histogram uses this name for its sum, count or bucket samples. */
     public static boolean isSumCountOrBucket(String name, Types types) {
         int underscore = name.lastIndexOf('_');
         if (underscore <= 0) {
@@ -117,7 +124,7 @@ public final class OpenMetricsRules {
                         .isPresent();
     }
 
-    /** Whether another family has this name for its created timestamps. */
+    /** Returns whether another family uses this name for its {@code _created} samples. */
     private static boolean isCreated(String name, Types types) {
         if (!name.endsWith(CREATED) || name.equals(CREATED)) {
             return false;
@@ -148,7 +155,10 @@ public final class OpenMetricsRules {
         return summary.numbers().getSampleSum() >= 0;
     }
 
-    /** Buckets in the order of their bounds, whole counts that never fall and end in that of the histogram. */
+    /**
+     * Returns whether OpenMetrics allows a histogram: bounds must ascend, and cumulative counts must be integers that
+     * never decrease and agree with the histogram's count.
+     */
     private static boolean allowHistogram(StoredDistribution histogram) {
         double count = StoredMetric.count(histogram.numbers());
         double bound = Double.NEGATIVE_INFINITY;
@@ -158,7 +168,7 @@ public final class OpenMetricsRules {
             if (!(bucket.getUpperBound() > bound) || !(cumulative >= before) || !Counts.isInteger(cumulative)) {
                 return false;
             }
-            // Such a histogram must not have a sum.
+            // OpenMetrics forbids a sum in a histogram with a negative bound.
             if (bucket.getUpperBound() < 0) {
                 return false;
             }

@@ -9,8 +9,8 @@ import dev.quorumgate.metrics.model.MetricType;
 import java.util.Optional;
 
 /**
- * Writes families as length-delimited {@code io.prometheus.client.MetricFamily}. The metrics themselves are in canonical
- * form, which is their encoding: they follow the header byte by byte.
+ * Writes families as length-delimited {@code io.prometheus.client.MetricFamily} messages. Metrics are already stored in
+ * this encoding, so their bytes are copied after the header.
  */
 public final class ProtobufEncoder {
     private static final int NAME = (1 << 3) | 2;
@@ -20,7 +20,10 @@ public final class ProtobufEncoder {
 
     private ProtobufEncoder() {}
 
-    /** Writes everything of a family that comes before its metrics, which have {@code metricBytes} bytes. */
+    /**
+     * Writes a family's length prefix and metadata. The caller must then append exactly {@code metricBytes} bytes of
+     * metrics.
+     */
     public static void appendHeader(
             ByteBuilder out,
             String name,
@@ -39,7 +42,10 @@ public final class ProtobufEncoder {
         unit.ifPresent(text -> appendString(out, UNIT, text));
     }
 
-    /** Writes the metrics of {@link MetricFamily#as}, without a copy of the family. */
+    /**
+     * Writes a family's metrics as the given type. Equivalent to writing the result of {@link MetricFamily#as}, but
+     * without copying the family.
+     */
     public static void appendMetrics(ByteBuilder out, MetricFamily family, MetricType type) {
         if (family.type() == type) {
             family.parts().forEach(out::append);
@@ -50,7 +56,7 @@ public final class ProtobufEncoder {
         }
     }
 
-    /** Writes the current metric with a type that fits its stored one. */
+    /** Writes the cursor's current metric as {@code type}, which must be compatible with its stored type. */
     static void appendMetric(ByteBuilder out, MetricCursor metric, MetricType stored, MetricType type) {
         byte[] bytes = metric.bytes();
         int value = metric.valueStart();

@@ -19,27 +19,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes readable protobuf, on many lines or with one line for each family. The Pushgateway varies the blanks on purpose, so that nobody
- * relies on them.
+ * Writes families in the protobuf text format, either with one line per field or with one line per family. Clients
+ * cannot rely on the exact whitespace, because the Pushgateway varies it deliberately.
  */
 public final class ProtobufTextEncoder {
     private static final TextFormat.Printer PRINTER = TextFormat.printer().escapingNonAscii(false);
 
-    /** A larger message is printed one field at a time, because its text may be fifty times as large. */
+    /** The size above which a message is printed one field at a time, because its text can be fifty times as large. */
     private static final int WHOLE_BYTES_MAX = 2048;
 
     private final ByteBuilder out;
     private final TextFormat.Printer printer;
     private final boolean isCompact;
 
-    /** Messages over many lines, or compact. */
+    /** Creates an encoder, which writes one line per family if {@code isCompact} is true. */
     public ProtobufTextEncoder(ByteBuilder out, boolean isCompact) {
         this.out = out;
         this.printer = PRINTER.emittingSingleLine(isCompact);
         this.isCompact = isCompact;
     }
 
-    /** Writes everything of a family that comes before its metrics. */
+    /** Writes the metadata that precedes a family's metrics. */
     public void appendHeader(String name, Optional<String> help, Optional<String> unit, MetricType type) {
         MetricFamily.Builder family = MetricFamily.newBuilder().setName(name);
         help.ifPresent(family::setHelp);
@@ -48,7 +48,7 @@ public final class ProtobufTextEncoder {
         out.append(printer.printToString(family));
     }
 
-    /** Writes the metrics of a family with a type that fits their own. */
+    /** Writes a family's metrics as {@code type}, which must be compatible with their stored type. */
     public void appendMetrics(dev.quorumgate.metrics.model.MetricFamily family, MetricType type) {
         try {
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
@@ -66,12 +66,14 @@ public final class ProtobufTextEncoder {
         }
     }
 
-    /** Ends the family. */
+    /** Writes the newline that terminates a family. */
     public void appendEnd() {
         out.append('\n');
     }
 
-    /** Writes the fields in the order of the printer: by number, and unknown ones last. */
+    /**
+     * Writes a message's fields in the same order as the protobuf printer: by field number, with unknown fields last.
+     */
     private void appendFields(Descriptor type, byte[] bytes, int start, int length, int depth) throws IOException {
         List<FieldDescriptor> fields = type.getFields().stream()
                 .sorted(Comparator.comparing(FieldDescriptor::getNumber))
@@ -82,7 +84,7 @@ public final class ProtobufTextEncoder {
         appendField(type, null, bytes, start, length, depth);
     }
 
-    /** Writes each occurrence of a field in a message; for null, the unknown fields. */
+    /** Writes each occurrence of a field in a message, or the unknown fields if {@code field} is null. */
     private void appendField(
             Descriptor type, @Nullable FieldDescriptor field, byte[] bytes, int start, int length, int depth)
             throws IOException {
@@ -112,7 +114,10 @@ public final class ProtobufTextEncoder {
         }
     }
 
-    /** The client model packs only the deltas and counts of buckets. */
+    /**
+     * Writes one line per element of a packed field. The Prometheus client model packs only bucket deltas and bucket
+     * counts.
+     */
     private void appendPacked(FieldDescriptor field, CodedInputStream in, int depth) throws IOException {
         while (!in.isAtEnd()) {
             String number = field.getType() == FieldDescriptor.Type.DOUBLE

@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Writes the sample lines of one family in the syntax that both text formats share: name, labels, value. Labels are copied as bytes from
- * the canonical form. Names that are not legacy names are quoted, and the metric name is then between the braces. Used by one thread.
+ * Writes the sample lines of one family in the syntax that both text formats share: name, labels, value. Labels are
+ * copied directly from the stored bytes. Non-legacy names are quoted, and a quoted metric name goes inside the braces.
+ * Not thread-safe.
  */
 final class SampleLineWriter {
     private static final boolean[] LEGACY = legacyCharacters();
@@ -26,7 +27,7 @@ final class SampleLineWriter {
         this.name = written.toByteArray();
     }
 
-    /** Writes the name of a metric where it stands alone. */
+    /** Writes a metric name for a HELP, TYPE or UNIT line, quoting it if necessary. */
     static void appendName(ByteBuilder out, String name) {
         if (NameRules.LEGACY.allowsMetric(name)) {
             out.append(name);
@@ -37,7 +38,7 @@ final class SampleLineWriter {
         }
     }
 
-    /** Writes name, labels and value; the line is left open. */
+    /** Writes a sample's name, labels and value, without a trailing newline. */
     void append(MetricCursor metric, double value) {
         if (nameQuoted) {
             appendQuotedName("");
@@ -54,7 +55,10 @@ final class SampleLineWriter {
         out.append(' ').append(value);
     }
 
-    /** The labels of a metric as {@link #append(String, byte[], double)} takes them; empty if there are none. */
+    /**
+     * Formats a metric's labels for {@link #append(String, byte[], double)}. Returns an empty array if the metric has
+     * no labels.
+     */
     byte[] labels(MetricCursor metric) {
         ByteBuilder labels = new ByteBuilder(metric.valueStart() - metric.labelsStart() + 16);
         if (metric.nextLabel()) {
@@ -63,7 +67,7 @@ final class SampleLineWriter {
         return labels.toByteArray();
     }
 
-    /** Writes name and suffix, labels and value; the line is left open. */
+    /** Writes a sample with a name suffix and preformatted labels, without a trailing newline. */
     void append(String suffix, byte[] labels, double value) {
         appendStart(suffix);
         if (nameQuoted) {
@@ -77,7 +81,10 @@ final class SampleLineWriter {
         out.append(' ').append(value);
     }
 
-    /** Begins a line with one more label. Its value follows, and then {@link #appendAfterBound}. */
+    /**
+     * Writes a sample line up to the value of its {@code le} or {@code quantile} label. The caller writes that value,
+     * and then calls {@link #appendAfterBound}.
+     */
     void appendUpToBound(String suffix, byte[] labels, String label) {
         appendStart(suffix);
         out.append(nameQuoted ? ',' : '{');
@@ -91,7 +98,7 @@ final class SampleLineWriter {
         out.append("\"} ").append(value);
     }
 
-    /** Writes labels in braces, those of an exemplar, whose names are legacy names. */
+    /** Writes an exemplar's labels in braces. The label names must be legacy names. */
     void append(List<LabelPair> labels) {
         String separator = "{";
         for (LabelPair label : labels) {
@@ -116,7 +123,7 @@ final class SampleLineWriter {
         out.append('{').append('"').append(name).append(suffix).append('"');
     }
 
-    /** Writes the label that the cursor is at, and those behind it. */
+    /** Writes the cursor's current label and all following labels of the metric. */
     private static void appendLabels(ByteBuilder to, MetricCursor metric) {
         do {
             appendLabelName(to, metric.bytes(), metric.labelNameStart(), metric.labelNameEnd());
@@ -137,7 +144,7 @@ final class SampleLineWriter {
         }
     }
 
-    /** Whether these bytes are a legacy name of a label. */
+    /** Returns whether a byte range is a valid legacy label name. */
     static boolean isLegacyLabel(byte[] bytes, int from, int end) {
         if (from == end || (bytes[from] >= '0' && bytes[from] <= '9')) {
             return false;

@@ -18,15 +18,15 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * Reads a summary or histogram in canonical form. Its lists are decoded one element at a time: a single histogram may have megabytes, and
- * would take ten times as much as objects.
+ * Reads a summary or histogram from its stored protobuf bytes. Repeated fields are decoded one element at a time,
+ * because a single histogram can take megabytes, and ten times as much as Java objects.
  */
 public final class StoredDistribution {
     private static final int VARINT = WireFormat.WIRETYPE_VARINT;
     private static final int FIXED = WireFormat.WIRETYPE_FIXED64;
     private static final int DELIMITED = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    // The tags of a histogram. The first two are those of a summary as well.
+    // The protobuf tags of a histogram. A summary shares the first two.
     private static final int COUNT = (Histogram.SAMPLE_COUNT_FIELD_NUMBER << 3) | VARINT;
     private static final int SUM = (Histogram.SAMPLE_SUM_FIELD_NUMBER << 3) | FIXED;
     private static final int COUNT_FLOAT = (Histogram.SAMPLE_COUNT_FLOAT_FIELD_NUMBER << 3) | FIXED;
@@ -40,10 +40,10 @@ public final class StoredDistribution {
     private int start;
     private int length;
 
-    /** The native buckets of one sign. A histogram has either deltas or counts. */
+    /** The positive or the negative buckets of a native histogram. A histogram has either deltas or counts. */
     public record Side(Iterable<BucketSpan> spans, Iterable<Long> deltas, Iterable<Double> counts) {}
 
-    /** Reads the current metric of a cursor, in a family of this type. */
+    /** Creates a reader for the cursor's current metric, which belongs to a family of the given type. */
     public StoredDistribution(MetricType type, MetricCursor metric) {
         bytes = metric.bytes();
         try {
@@ -54,7 +54,7 @@ public final class StoredDistribution {
         }
     }
 
-    /** Returns the fields that are single numbers. A summary has only a count and a sum. */
+    /** Returns a histogram that holds only the scalar fields. For a summary, these are the count and the sum. */
     public Histogram numbers() {
         return numbers;
     }
@@ -94,7 +94,10 @@ public final class StoredDistribution {
                 field, DELIMITED, in -> in.readMessage(parser, ExtensionRegistryLite.getEmptyRegistry()));
     }
 
-    /** A push with a value in two pieces is refused, so there is only one. */
+    /**
+     * Finds the byte range of the summary or histogram field. The field occurs only once, because a push that repeats
+     * it is rejected.
+     */
     private void locate(int field, MetricCursor metric) throws IOException {
         CodedInputStream in =
                 CodedInputStream.newInstance(bytes, metric.valueStart(), metric.metricEnd() - metric.valueStart());
@@ -134,14 +137,14 @@ public final class StoredDistribution {
         T read(CodedInputStream in) throws IOException;
     }
 
-    /** The elements of a repeated field. Numbers may be packed. */
+    /** Iterates over a repeated protobuf field, whether packed or not. */
     private final class Elements<T> implements Iterator<T> {
         private final CodedInputStream in = CodedInputStream.newInstance(bytes, start, length);
         private final int field;
         private final int wireType;
         private final Reader<T> reader;
 
-        /** An element begins at the current position if that is before this one. */
+        /** The offset before which elements can be read without reading another tag. */
         private int end;
 
         Elements(int field, int wireType, Reader<T> reader) {

@@ -12,19 +12,22 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Reads metrics in canonical form. Single numbers are read without decoding the metric: this is the hot path of a scrape. */
+/**
+ * Reads metric values from their stored protobuf bytes. A value that is a single double is read without decoding the
+ * metric, because this is the hot path of a scrape.
+ */
 public final class StoredMetric {
     private static final VarHandle DOUBLES =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Length of an encoded metric value that is one double and nothing else, as nearly all are. */
+    /** The encoded length of a metric value that consists of a single double, as nearly all values do. */
     private static final int PLAIN_LENGTH = 11;
 
     private static final byte DOUBLE_FIELD = (1 << 3) | 1;
 
     private StoredMetric() {}
 
-    /** Whether the metric holds one double of this type and nothing else. */
+    /** Returns whether the metric's value consists of a single double, in the field for the given type. */
     static boolean isPlain(MetricType type, MetricCursor metric) {
         byte[] bytes = metric.bytes();
         int value = metric.valueStart();
@@ -34,12 +37,12 @@ public final class StoredMetric {
                 && bytes[value + 2] == DOUBLE_FIELD;
     }
 
-    /** The number of a {@linkplain #isPlain plain} metric. */
+    /** Reads the value of a metric for which {@link #isPlain} is true. */
     static double plain(MetricCursor metric) {
         return (double) DOUBLES.get(metric.bytes(), metric.valueStart() + 3);
     }
 
-    /** The number of a counter, gauge or untyped metric. */
+    /** Returns the value of a counter, gauge or untyped metric. */
     public static double number(MetricType type, Metric metric) {
         return switch (type) {
             case COUNTER -> metric.getCounter().getValue();
@@ -48,7 +51,7 @@ public final class StoredMetric {
         };
     }
 
-    /** All value fields; the labels are left out. */
+    /** Decodes all fields of the cursor's current metric except its labels. */
     public static Metric decode(MetricCursor metric) {
         int start = metric.valueStart();
         try {
@@ -60,17 +63,17 @@ public final class StoredMetric {
         }
     }
 
-    /** Like in the Pushgateway: the float count if it is not zero, or else the integer count. */
+    /** Returns a histogram's float count if it is positive, or else its integer count, as the Pushgateway does. */
     static double count(Histogram histogram) {
         return preferred(histogram.getSampleCountFloat(), histogram.getSampleCount());
     }
 
-    /** Like in the Pushgateway: the float count if it is not zero, or else the integer count. */
+    /** Returns a bucket's float count if it is positive, or else its integer count, as the Pushgateway does. */
     static double count(Bucket bucket) {
         return preferred(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
     }
 
-    /** The double nearest to an unsigned 64-bit number. */
+    /** Converts an unsigned 64-bit integer to the nearest double. */
     static double unsigned(long count) {
         return count >= 0 ? count : ((count >>> 1) | (count & 1)) * 2.0;
     }
@@ -79,7 +82,7 @@ public final class StoredMetric {
         return floatCount > 0 ? floatCount : unsigned(count);
     }
 
-    /** The tag of the field that holds a plain value of this type. */
+    /** Returns the protobuf tag of the counter, gauge or untyped field. */
     private static byte fieldOf(MetricType type) {
         return switch (type) {
             case COUNTER -> (3 << 3) | 2;

@@ -10,15 +10,17 @@ import java.math.BigDecimal;
 import java.util.Optional;
 
 /**
- * The differences between the two text formats. Sample lines differ only in bounds and exemplars.
+ * The differences between the Prometheus text format and OpenMetrics. Their sample lines differ only in the formatting
+ * of bounds, and in exemplars.
  *
- * <p>Prometheus gets the same series from both formats. So in OpenMetrics, a counter whose name does not end in {@code _total} is {@code
- * unknown}, a gauge histogram is a histogram, and created timestamps, which would be series of their own, are left out.
+ * <p>Prometheus must get the same series from both formats. In OpenMetrics, a counter whose name lacks the
+ * {@code _total} suffix is therefore written as {@code unknown}, and a gauge histogram as a histogram. Created
+ * timestamps, which would be additional series, are omitted.
  *
  * <p>Source: the scrapes of Pushgateway 1.11; OpenMetrics 1.0.
  */
 public enum TextDialect {
-    /** Text 0.0.4. */
+    /** The Prometheus text format 0.0.4. */
     PROMETHEUS {
         @Override
         public void appendHeader(
@@ -45,7 +47,7 @@ public enum TextDialect {
         }
     },
 
-    /** OpenMetrics 1.0. */
+    /** The OpenMetrics 1.0 text format. */
     OPENMETRICS {
         @Override
         public void appendHeader(
@@ -88,34 +90,40 @@ public enum TextDialect {
 
     private static final String TOTAL = "_total";
 
-    /** Characters that names and values of an exemplar's labels may have together. */
+    /** The maximum combined length of an exemplar's label names and values, in code points. */
     private static final int EXEMPLAR_LENGTH_MAX = 128;
 
     /**
-     * Writes the lines before the samples of a family.
+     * Writes the metadata lines that precede a family's samples.
      *
-     * @param unit one that {@link OpenMetricsRules#allowUnit}
+     * @param unit the family's unit, which must satisfy {@link OpenMetricsRules#allowUnit}
      */
     public abstract void appendHeader(
             ByteBuilder out, String name, Optional<String> help, Optional<String> unit, MetricType type);
 
-    /** Writes the end of the response. */
+    /** Writes the response terminator, if the format has one. */
     public abstract void appendEnd(ByteBuilder out);
 
-    /** Whether a counter of this name shows its exemplars; the buckets of histograms do where they may at all. */
+    /**
+     * Returns whether this format exposes the exemplars of a counter with the given name. Bucket exemplars do not
+     * depend on the name.
+     */
     abstract boolean hasExemplars(String name);
 
-    /** Writes the value of {@code le} or {@code quantile}. */
+    /** Writes the value of an {@code le} or {@code quantile} label. */
     abstract void appendBound(ByteBuilder out, double bound);
 
-    /** The name that OpenMetrics gives to a family of metrics of this name. */
+    /** Returns the OpenMetrics family name, which omits a counter's {@code _total} suffix. */
     static String family(String name, MetricType type) {
         return type == MetricType.COUNTER && name.endsWith(TOTAL) && name.length() > TOTAL.length()
                 ? name.substring(0, name.length() - TOTAL.length())
                 : name;
     }
 
-    /** Returns false if a scraper could reject the whole response because of this exemplar. */
+    /**
+     * Returns whether an exemplar is valid in OpenMetrics. An invalid exemplar could make a scraper reject the whole
+     * response.
+     */
     static boolean isValid(Exemplar exemplar) {
         int length = 0;
         for (LabelPair label : exemplar.getLabelList()) {
@@ -128,7 +136,7 @@ public enum TextDialect {
         return length <= EXEMPLAR_LENGTH_MAX;
     }
 
-    /** Writes an exemplar at the end of a line, if it is valid. */
+    /** Appends an exemplar to the current sample line. Skips an invalid exemplar. */
     static void appendExemplar(ByteBuilder out, SampleLineWriter lines, Exemplar exemplar) {
         if (!isValid(exemplar)) {
             return;

@@ -9,7 +9,7 @@ import dev.quorumgate.proto.client.Exemplar;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.Quantile;
 
-/** Writes the sample lines of one name in text. One thread. */
+/** Writes the sample lines for one metric name in the text format or OpenMetrics. Not thread-safe. */
 public final class TextEncoder {
     private static final String BUCKET = "_bucket";
     private static final String SUM = "_sum";
@@ -22,7 +22,7 @@ public final class TextEncoder {
     private final boolean counterExemplars;
     private final MetricCursor cursor = new MetricCursor();
 
-    /** Lines of metrics of this name, to be appended to {@code out}. */
+    /** Creates an encoder that appends the samples of the named metric to {@code out}. */
     public TextEncoder(ByteBuilder out, String name, TextDialect dialect) {
         this.out = out;
         this.dialect = dialect;
@@ -30,7 +30,7 @@ public final class TextEncoder {
         this.counterExemplars = dialect.hasExemplars(name);
     }
 
-    /** Writes the samples of a family of the name that this was made for. */
+    /** Writes the samples of a family, which must have the name passed to the constructor. */
     public void append(MetricFamily family) {
         for (MetricCursor metric = cursor.restart(family); metric.nextMetric(); ) {
             switch (family.type()) {

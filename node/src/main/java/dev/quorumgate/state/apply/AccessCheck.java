@@ -6,7 +6,11 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.EntryWorkMeter;
 import java.util.Optional;
 
-/** The rights that each command needs. A result is the text of the refusal; empty if the command is allowed. The keys of a deletion or a restore are checked as they are reached, because the command may pause before. */
+/**
+ * Checks that a client has the permission that a command requires. Each method returns the denial message, or empty if
+ * the command is allowed. The keys of a multi-group deletion or a restore are checked later, as they are processed,
+ * because the command may pause before it reaches them.
+ */
 record AccessCheck(Permissions client, EntryWorkMeter work) implements Command.Cases<Optional<String>> {
     @Override
     public Optional<String> push(Command.Push push) {
@@ -102,7 +106,7 @@ record AccessCheck(Permissions client, EntryWorkMeter work) implements Command.C
         return Optional.of("a request cannot contain another one");
     }
 
-    /** The work was allowed when it began. */
+    /** Allows any client to resume an operation, because it was authorized when it started. */
     @Override
     public Optional<String> resume(Command.Resume resume) {
         return Optional.empty();

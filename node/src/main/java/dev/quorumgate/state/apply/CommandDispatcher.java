@@ -15,7 +15,7 @@ import dev.quorumgate.state.view.Backlog;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Hands one command to the executor of its kind. */
+/** Dispatches a command to the executor for its type. */
 record CommandDispatcher(EntryContext entry, Caller caller) implements Command.Cases<Outcome> {
     static Outcome execute(EntryContext entry, Caller caller, Command command) {
         entry.groups()

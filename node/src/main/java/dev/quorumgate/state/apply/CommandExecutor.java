@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The state machine: {@link #apply} is a pure function from a view and a log entry to the next view. A {@link CommandDispatcher} hands each
- * command to the executor of its kind, and a push to {@link PushExecutor}. They collect their changes in the {@link EntryContext}.
+ * The entry point of the state machine: {@link #apply} is a pure function from a state view and a log entry to the next
+ * view. {@link CommandDispatcher} passes each command to the executor for its type, such as {@link PushExecutor}. The
+ * executors collect their changes in the {@link EntryContext}.
  *
- * <p>Pushes and deletions have the same effects as in the Pushgateway, except where {@code docs/differences.md} says
- * otherwise.
+ * <p>Pushes and deletions have the same effects as in the Pushgateway, except as described in
+ * {@code docs/differences.md}.
  */
 public final class CommandExecutor {
     private static final long COMMAND_STEPS = 20;
@@ -32,10 +33,10 @@ public final class CommandExecutor {
     }
 
     /**
-     * Returns the view after {@code batch}. The result depends on nothing else. A refused command is an outcome, not an
-     * exception.
+     * Applies a batch to a view, and returns the next view and the outcomes. The result depends only on the arguments.
+     * A rejected command produces an outcome, not an exception.
      *
-     * @throws IllegalArgumentException if the entry is already part of the view, which is a mistake of the caller
+     * @throws IllegalArgumentException if the view already includes the batch's log entry, which is a bug in the caller
      */
     public static StateTransition apply(StateView view, Batch batch) {
         StateView.Position position = view.position();
@@ -48,14 +49,14 @@ public final class CommandExecutor {
         return new StateTransition(entry.finish(), outcomes, entry.work().steps());
     }
 
-    /** Returns the effect that a command would have on a view. */
+    /** Returns the effect that a command would have on a view, at the time of the view's last entry. */
     public static StateTransition tried(StateView view, Command command) {
         return tried(view, command, view.position().timeNanos());
     }
 
-    /** The same at a later time than that of the last entry. */
+    /** Returns the effect that a command would have on a view at the given, later time. */
     public static StateTransition tried(StateView view, Command command, long timeNanos) {
-        // The view raises this format to that of real entries.
+        // This format is only a minimum: the view raises it to the format of the real entries.
         return apply(
                 view,
                 new Batch(
@@ -95,7 +96,7 @@ public final class CommandExecutor {
         return outcomes;
     }
 
-    /** A command without effect is taken back, however far it got. */
+    /** Applies a command, and rolls back all its changes if its outcome must leave the state unchanged. */
     private Outcome applyOrTakeBack(Command command, Caller caller) {
         GroupsDelta.Savepoint groupsBefore = entry.groups().savepoint();
         History historyBefore = entry.history().savepoint();
@@ -122,7 +123,7 @@ public final class CommandExecutor {
         return outcome;
     }
 
-    /** A refused push has an effect, because it records its failure. */
+    /** Returns whether a command's changes are kept. This includes a rejected push, because it records its failure. */
     private static boolean hasEffect(Command inner, Outcome outcome) {
         boolean isOfSeries = inner instanceof Command.ChangeSeries || inner instanceof Command.RestoreSeries;
         return !(outcome instanceof Outcome.Deferred)

@@ -26,7 +26,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Applies a deletion or an expiry. If it needs more work than its entry may do, it takes effect in steps. For one use. */
+/**
+ * Applies a command that deletes or expires groups. A command that exceeds its log entry's work limit pauses, and
+ * continues in later entries. Single-use.
+ */
 final class DeletionExecutor {
     private static final long FORGET_STEPS = 40;
 
@@ -36,7 +39,7 @@ final class DeletionExecutor {
     private final EntryWorkMeter work;
     private final RunRetention runs;
 
-    /** The effect of the command so far. Its id is that of the deletion in the trash. */
+    /** The command's result so far. Its ID identifies the deletion in the trash. */
     private Backlog.Result result;
 
     DeletionExecutor(EntryContext entry, Caller caller) {
@@ -117,7 +120,10 @@ final class DeletionExecutor {
                 : begin(command.selector(), caller.permissions(), seenSequence);
     }
 
-    /** Returns the number of matching groups; empty if it takes too long. The node of the client has counted them a moment ago. */
+    /**
+     * Returns the number of matching groups, or empty if counting exceeds the work limit. The count is optional because
+     * the receiving node has just checked it.
+     */
     private OptionalLong count(GroupSelector selector, long seenSequence) {
         long[] count = {0};
         Optional<GroupingKey> paused = new GroupScan(delta, EntryWorkMeter.SLICE_STEPS)
@@ -129,7 +135,9 @@ final class DeletionExecutor {
         return paused.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
     }
 
-    /** For the entries and nodes of earlier versions. */
+    /**
+     * Deletes all matching groups within one log entry, for compatibility with entries and nodes of earlier versions.
+     */
     private Outcome matchingAtOnce(Command.DeleteMatching command) {
         List<Group> matching;
         try {
@@ -179,7 +187,10 @@ final class DeletionExecutor {
         return Outcome.Unfinished.inBacklog(rest.id());
     }
 
-    /** Returns what is left of the deletion; empty if it is complete. */
+    /**
+     * Deletes groups until the work limit is reached. Returns the remainder of the deletion, or empty if it is
+     * complete.
+     */
     private Optional<Backlog.Deletion> advance(Backlog.Deletion deletion, long pauseAtSteps) {
         result = deletion.soFar();
         Permissions client =
@@ -204,7 +215,10 @@ final class DeletionExecutor {
                 new Backlog.Deletion(deletion.selector(), deletion.permitted(), deletion.seenSequence(), key, result));
     }
 
-    /** The first step is the largest, so that most deletions take effect at once. */
+    /**
+     * Returns the number of work units after which a deletion pauses. The first entry gets the largest budget, so that
+     * most deletions complete within it.
+     */
     private static long pauseAt(boolean isContinued) {
         return isContinued ? EntryWorkMeter.SLICE_STEPS : EntryWorkMeter.COMMAND_STEPS - EntryWorkMeter.SLICE_STEPS / 2;
     }
@@ -219,7 +233,7 @@ final class DeletionExecutor {
         for (; done < command.keys().size() && !work.hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
             GroupingKey key = command.keys().get(done);
             Group group = delta.group(key);
-            // A key that occurs twice has been renewed by its first expiry.
+            // If a key occurs twice, its first expiry has restarted its TTL.
             if (group != null && delta.rules().isDue(group, delta.matching())) {
                 leftovers += group.isExpired() ? 1 : 0;
                 expire(delta.rules()
@@ -289,12 +303,12 @@ final class DeletionExecutor {
     private void addToTrash(Group group, DeletedGroup.Remains remains) {
         entry.history().deleted(group.key());
         if (group.isRenamed()) {
-            entry.history().deleted(Totals.twinOf(group.key())); // an import knows it by that key
+            entry.history().deleted(Totals.twinOf(group.key())); // imports use the original key
         }
         result = result.plusOne(entry.trash().add(group, remains, result.id()));
     }
 
-    /** Applies the size of the trash, if the command has deleted more than this number of groups. */
+    /** Enforces the trash size limit, if the command has now deleted more than {@code deletedBefore} groups. */
     private void makeRoomInTrash(long deletedBefore) {
         if (result.deletedGroups() > deletedBefore) {
             entry.trash().shrink();

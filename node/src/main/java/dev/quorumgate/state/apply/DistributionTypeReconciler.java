@@ -19,11 +19,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a pushed summary or histogram share its name with the totals that exports have stored under the other type. Totals that have only a count and a
- * sum take the pushed type, and lose nothing. If they have buckets, the pushed summary becomes a histogram. For one use.
+ * Resolves the type conflict when a name is pushed as a summary but OTLP exports have stored it as a histogram, or vice
+ * versa. Totals that have only a count and a sum are converted to the pushed type without loss. If the totals have
+ * buckets, the pushed summary is converted to a histogram instead. Single-use.
  */
 final class DistributionTypeReconciler {
-    /** The work to decode and encode the values of a family. This belongs to the format of the log. */
+    /** The bytes that one work unit covers when a family is decoded and re-encoded. Part of the log format. */
     private static final long BYTES_PER_STEP = 4;
 
     private final EntryContext entry;
@@ -49,7 +50,10 @@ final class DistributionTypeReconciler {
         return warnings;
     }
 
-    /** Returns the push as it is to be stored. If that is refused, the caller must take back the changes to other groups. */
+    /**
+     * Resolves the type conflicts of a push, and returns the push to store. May convert families in other groups, which
+     * the caller must roll back if the push is rejected.
+     */
     Command.Push fit(Command.Push push) throws NotAddableException {
         List<MetricFamily> families = null;
         for (int i = 0; i < push.families().size(); i++) {
@@ -71,7 +75,7 @@ final class DistributionTypeReconciler {
                         push.imported());
     }
 
-    /** Leaves out the pushed group, unless the push is added to it. */
+    /** Returns the groups that store a family. Excludes the pushed group, unless pushes to it are aggregated. */
     private List<Group> holders(FamilyIndexEntry shared, GroupingKey pushed) {
         List<Group> holders = new ArrayList<>();
         entry.totals().spend(shared.holdersOf(shared.type()).size());
@@ -99,7 +103,7 @@ final class DistributionTypeReconciler {
             }
             return Distributions.asTheOther(pushed);
         }
-        // A conflict with another push is refused, as in the Pushgateway.
+        // A conflict with another push is rejected, as in the Pushgateway.
         if (mayConvert) {
             for (Group holder : holders) {
                 convert(holder, Objects.requireNonNull(holder.families().get(pushed.name())));
@@ -109,8 +113,11 @@ final class DistributionTypeReconciler {
     }
 
     /**
-     * Summaries that became histograms stay so after the exports are gone, and must not block each other. They have no mark. But they have no
-     * buckets, and either belong to this sender, or another group has made their name a histogram.
+     * Returns whether any stored histogram of this name was converted from a summary. Converted summaries remain
+     * histograms after the exports are deleted, and must not block each other.
+     *
+     * <p>They carry no marker. A histogram is assumed to be converted if it has no buckets, and either belongs to the
+     * pushed group or was stored after another group had made the name a histogram.
      */
     private boolean hasFormerSummaries(FamilyIndexEntry shared, GroupingKey pushed, List<Group> holders)
             throws NotAddableException {

@@ -11,11 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** How entries of format 8 store the settings of a ping: for the whole job. The state hash includes the two sentences. */
+/**
+ * Stores ping settings as format 8 log entries do: per job instead of per group. The two error messages are included in
+ * the state hash, so they must not change.
+ */
 record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, GroupingKey key) {
     private static final int GROUPS_CHECKED_MAX = 1000;
 
-    /** The settings apply to the whole job, so they could silence the alerts of another team. */
+    /**
+     * Returns whether the caller may push to all of the job's groups. The settings apply to the whole job, so they
+     * could otherwise silence another team's alerts.
+     */
     private boolean mayPushToAll() {
         List<GroupingKey> keys = new ArrayList<>();
         if (!caller.permissions().mayAll(Permission.PUSH)) {
@@ -30,7 +36,7 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
         return keys.stream().allMatch(each -> caller.permissions().may(Permission.PUSH, each));
     }
 
-    /** Stores the settings of the ping, or returns why it cannot. */
+    /** Stores the ping's settings. Returns an error message, or empty on success. */
     Optional<String> store(JobSettings sent) {
         JobSettings before = entry.history().ledgers().of(key.job()).settings();
         JobSettings next = before.with(sent);

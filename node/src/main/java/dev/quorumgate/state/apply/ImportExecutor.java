@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Applies an imported push. The later event wins: the push to the other gateway, or a push or deletion here. For one use. */
+/**
+ * Applies a push that is imported from another gateway. The later event wins: either the original push to that gateway,
+ * or a local push or deletion. Single-use.
+ */
 final class ImportExecutor {
     private final EntryContext entry;
     private final Caller caller;
@@ -29,7 +32,7 @@ final class ImportExecutor {
     private final Command.Times times;
     private final @Nullable Group group;
 
-    /** See {@link ImportedKeys.Entry#sequence}. */
+    /** The {@link ImportedKeys.Entry#sequence} of the group's previous import, or 0 if there was none. */
     private final long earlierImport;
 
     ImportExecutor(EntryContext entry, Caller caller, Command.Push push) {
@@ -65,7 +68,10 @@ final class ImportExecutor {
         return effect.isPresent() ? new Outcome.Accepted(0, effect) : outcome;
     }
 
-    /** Returns why the import has no effect, or what it does to totals; empty if it is simply stored. */
+    /**
+     * Returns a hint that explains why the import is skipped or how it affects totals, or empty if the import is simply
+     * stored.
+     */
     private Optional<Hint> effect() {
         boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
         if (!entry.format().tracksImports()) {
@@ -85,10 +91,10 @@ final class ImportExecutor {
         if (isDeleted && (group == null || !group.wasPushed())) {
             return Optional.of(new Hint.DeletedSince());
         }
-        return hasDroppedLabel()
-                ? Optional.of(
-                        times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.ADDED_TO : Hint.OwnTotals.APART)
-                : Optional.empty();
+        if (!hasDroppedLabel()) {
+return Optional.empty();
+}
+return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.ADDED_TO : Hint.OwnTotals.APART);
     }
 
     private boolean hasDroppedLabel() {
@@ -113,7 +119,7 @@ final class ImportExecutor {
         return false;
     }
 
-    /** Returns whether the imported counts are, or are to be, mixed with others. */
+    /** Returns whether the imported counts are already mixed with locally pushed counts, or will be. */
     private boolean meetsTotals(GroupingKey keyOfTotals) {
         if (!keyOfTotals.equals(delta.presentKey(push.key()))
                 && (times.addsToTotals() || earlierImport == ImportedKeys.Entry.ADDED)) {
@@ -132,11 +138,14 @@ final class ImportExecutor {
         return earlierImport != 0 ? Hint.OwnTotals.IMPORTED_BEFORE : Hint.OwnTotals.KEPT;
     }
 
-    /** The times alone are not enough, because an earlier import may have lacked a part of the metrics. */
+    /**
+     * Returns whether the group already has the imported metrics and timestamps. Comparing timestamps is not enough,
+     * because an earlier import may have lacked some metrics.
+     */
     private boolean isSame(Group group) {
         List<MetricFamily> pushed =
                 push.families().stream().filter(each -> each.metricCount() > 0).toList();
-        // A source gives its times as it exposes them.
+        // The source gateway reports its timestamps only with the precision of a gauge.
         if (group.isExpired()
                 || TimeFamilies.seconds(group.pushTimeNanos()) != TimeFamilies.seconds(times.pushedAtNanos())
                 || TimeFamilies.seconds(group.failure().timeNanos()) < TimeFamilies.seconds(times.failedAtNanos())

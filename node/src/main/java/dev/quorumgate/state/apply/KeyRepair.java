@@ -23,17 +23,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Migrates a view to the format in which {@linkplain EntryFormat#fitsKeysToSeries keys fit their series}. The search for duplicates has missed
- * the series that did not fit, so the index of each replica depends on when it has loaded its store. Afterwards all replicas have the same one.
+ * Migrates a state view to the log format in which {@linkplain EntryFormat#fitsKeysToSeries every series has its
+ * grouping labels}. Under earlier formats, duplicate detection misses series that contradict their grouping key, so a
+ * replica's name index depends on when it loaded its store. After the migration, all replicas have the same index.
  *
- * <p>It runs once in the life of a cluster, and looks at each key. Its work differs between replicas, so it has a context of its own, without limits.
+ * <p>The migration runs once in a cluster's lifetime, and visits every key. Its work differs between replicas, so it
+ * uses a separate context without work limits.
  */
 final class KeyRepair {
     private final EntryContext entry;
     private final GroupsDelta delta;
     private final Totals totals;
 
-    /** By metric name, the groups that have got series from a key that did not fit. */
+    /** The groups that received series from a mismatched grouping key, by metric name. */
     private final Map<String, Set<GroupingKey>> repaired = new TreeMap<>();
 
     private KeyRepair(EntryContext entry) {
@@ -42,7 +44,10 @@ final class KeyRepair {
         this.totals = entry.totals();
     }
 
-    /** Returns the view to which this entry is applied. */
+    /**
+     * Returns the view to apply the batch to: a repaired copy if the batch triggers the migration, or else
+     * {@code view}.
+     */
     static StateView ifNeeded(StateView view, Batch batch) {
         return EntryFormat.of(view, batch).repairs(view) ? new KeyRepair(new EntryContext(view, batch)).run() : view;
     }
@@ -71,13 +76,17 @@ final class KeyRepair {
         }
         Group source = delta.group(current);
         if (source != null && !fitting.equals(current)) {
-            // The group was not renamed, because its key has le, or unchecked pushes have created its twin too.
+            // The group was not renamed, because its key has an le label, or because unchecked pushes have already
+            // created a group with the new key.
             delta.write(source, List.of(), List.of(name), entry.advanceSequence(1));
             add(held, source, fitting, Aggregation.DEFAULT);
         }
     }
 
-    /** Gives up the series that another group has too. Otherwise one of the two families would be withheld as a whole, and refuse all pushes. */
+    /**
+     * Removes the series that another group also has, and adds them to that group's totals or moves them to the trash.
+     * Otherwise, one of the two families would be hidden from scrapes entirely, and all pushes to it would be rejected.
+     */
     private void mergeDuplicates(GroupingKey key, String name) {
         GroupFamily held = delta.family(key, name);
         List<GroupingKey> others = held == null ? List.of() : delta.names().duplicatesOf(key, held);

@@ -28,7 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Applies a ping: it changes the runs of its group, and the {@link RunFamilies} that show them. For one use. */
+/** Applies a ping by updating its group's run history and the {@link RunFamilies} gauges that expose it. Single-use. */
 final class PingExecutor {
 
     private final EntryContext entry;
@@ -91,7 +91,7 @@ final class PingExecutor {
         return record(stored, runs, refusal);
     }
 
-    /** Stores the run and the settings. */
+    /** Stores the run history and the ping settings, and returns the ping's outcome. */
     private Outcome record(Group stored, RunHistory runs, @Nullable Refusal refusal) {
         JobSettings sent = entry.format().keepsSettingsInGroups()
                 ? ping.settings()
@@ -115,7 +115,7 @@ final class PingExecutor {
         }
         List<Warning> warnings = error.map(text -> new Warning(Warning.Kind.SETTINGS, text)).stream()
                 .toList();
-        // The run counts even if its gauges are refused.
+        // The run counts even if its gauges are rejected.
         entry.runs().counter().pinged(key, next, ping);
         delta.setRuns(stored, next.warned(warnings, entry.timeNanos()));
         entry.history().pinged(key, ping.signal().isEnd());
@@ -125,7 +125,10 @@ final class PingExecutor {
                         0, warnings.stream().findFirst().map(warning -> new Hint.Treatment(warning.text())));
     }
 
-    /** Otherwise a team could join its check with that of another one, and end its failures. */
+    /**
+     * Returns whether the caller may push to every group that {@code run_labels} would merge into one check. Otherwise,
+     * a team could merge its check with another team's, and clear that team's failures.
+     */
     private boolean mayPushToCheck(JobSettings sent) {
         List<String> runLabels = sent.runLabels().orElse(List.of());
         return runLabels.isEmpty()
@@ -159,7 +162,7 @@ final class PingExecutor {
         boolean isPush = entry.format().failedPingsKeepPushTime()
                 ? values.containsKey(RunFamilies.SUCCESS)
                 : ping.signal().isEnd();
-        // A success counts as a push, but it must not hide that the last push of metrics was refused.
+        // A success counts as a push, but must not hide that the last metrics push was rejected.
         long pushTimeNanos = isPush && old.isLastPushSuccessful() ? entry.timeNanos() : old.pushTimeNanos();
         Group next = old.toBuilder()
                 .pushed(caller.sequence(), pushTimeNanos)

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Applies the pushes of a command, and records their failures. This is the last step of a push. It recognises a repeated push, lets a {@link
- * PushWriter} store the others, and undoes a command of which one push is refused.
+ * Applies the pushes of a command, and records their failures. Detects retries by their idempotency key, stores other
+ * pushes through a {@link PushWriter}, and rolls back the whole command if any push is rejected.
  */
 final class PushExecutor {
     private static final Outcome REPEATED = new Outcome.Accepted(0, Optional.of(new Hint.Repeated()));
@@ -50,17 +50,20 @@ final class PushExecutor {
                 .orElse(outcome);
     }
 
-    /** The order of the pushes in a command also decides which came first, so each has its own sequence number. */
+    /**
+     * Applies a multi-group push. Each push gets its own sequence number, because the order within the command also
+     * determines which data came first.
+     */
     Outcome several(List<Command.Push> pushes) {
         Outcome outcome = all(pushes, caller.sequence() + 1);
         entry.advanceSequence(outcome instanceof Outcome.Rejected rejected ? rejected.position() + 1 : pushes.size());
         return outcome;
     }
 
-    /** Applies all pushes or none. */
+    /** Applies all the pushes, or none of them if any is rejected. */
     private Outcome all(List<Command.Push> pushes, long firstSequence) {
         Optional<UUID> id = caller.idempotencyKey().map(key -> IdempotencyKeys.idOf(key, pushes));
-        // Once its rule is removed, a push replaces the group, whatever was added before.
+        // Once its aggregation rule is removed, a push replaces the group even if its key was used before.
         Optional<IdempotencyKeys.Use> earlier = id.flatMap(entry.history()::use)
                 .filter(use -> !entry.format().keysNeedASum() || pushes.stream().anyMatch(this::addsUp));
         if (earlier.isPresent()) {
@@ -89,14 +92,17 @@ final class PushExecutor {
         return writer.hint().isEmpty() ? Outcome.ACCEPTED : new Outcome.Accepted(0, writer.hint());
     }
 
-    /** An import has totals already, and may be repeated. */
+    /**
+     * Returns whether a rule aggregates this push. Imports are excluded, because they already contain totals and may be
+     * retried.
+     */
     private boolean addsUp(Command.Push push) {
         return push.imported().isEmpty() && delta.aggregationOf(push.key()).isPresent();
     }
 
     private Outcome refuse(Command.Push push, Refusal refusal, int position, long sequence) {
-        // After a limit, a failure time would fill the store further. After an import, it would blame a job that has
-        // not pushed.
+        // A failure time would fill the store further after a limit error, and would blame a job that has not pushed
+        // after a failed import.
         boolean isImport = push.imported().isPresent() && entry.format().tracksImports();
         if (!isImport
                 && (refusal.cause() == Outcome.Cause.INCONSISTENT || refusal.cause() == Outcome.Cause.NOT_ADDABLE)) {
@@ -106,8 +112,8 @@ final class PushExecutor {
     }
 
     /**
-     * Sets the failure time of the group. As in the Pushgateway, a group that did not exist is created. Limits are an exception: clients whose
-     * pushes all fail must not take the room of others.
+     * Sets the group's failure time. As in the Pushgateway, a missing group is created, unless limits apply: clients
+     * whose pushes all fail must not use up other clients' capacity.
      */
     void fail(Command.RecordFailure command, long sequence) {
         GroupingKey key = entry.totals().targetOf(command.key());
@@ -124,7 +130,7 @@ final class PushExecutor {
         }
         GroupsDelta.Savepoint before = delta.savepoint();
         delta.fail(key, failure, sequence);
-        // A twin of this key ({job="a"} and {job="a",instance=""}) may have the same two time series already.
+        // An equivalent key ({job="a"} versus {job="a",instance=""}) may already expose the same two timestamp gauges.
         if (!delta.names().unexposed().isEmpty()) {
             delta.restore(before);
         }

@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the pushes of one command. It replaces metrics, or adds to them if a rule says so, in a {@link PushTransaction}. For one use. */
+/**
+ * Writes the pushes of one command, each in a {@link PushTransaction}. A push replaces the stored metrics, or is added
+ * to them if an aggregation rule applies. Single-use.
+ */
 final class PushWriter {
     private final EntryContext entry;
     private final GroupsDelta delta;
@@ -39,7 +42,10 @@ final class PushWriter {
         this.totals = entry.totals();
     }
 
-    /** Returns the group that the push at this position has changed. It differs from the key of the push if labels were dropped. */
+    /**
+     * Returns the key of the group that the push at this position changed. It differs from the pushed key if
+     * aggregation dropped labels.
+     */
     GroupingKey changedBy(int position) {
         return delta.presentKey(changed.get(position));
     }
@@ -48,15 +54,15 @@ final class PushWriter {
         return hasAdded;
     }
 
-    /** Returns the first hint about the pushes. */
+    /** Returns the first client hint that any of the written pushes produced. */
     Optional<Hint> hint() {
         return hint;
     }
 
     /**
-     * Writes one push, or returns why it is refused.
+     * Writes one push. Returns the reason if the push is rejected, or null on success.
      *
-     * @param mayAdd false if it replaces metrics whatever the rules say
+     * @param mayAdd false to replace the stored metrics even if an aggregation rule applies
      */
     @Nullable
     Refusal write(Command.Push push, boolean mayAdd, long sequence) {
@@ -97,7 +103,10 @@ final class PushWriter {
         return new PushTransaction(entry, push, sequence).apply();
     }
 
-    /** A push replaces the totals of exports, unless it is an import that is meant to add to them. */
+    /**
+     * Returns the aggregation settings for a push, or empty if it replaces the stored metrics. Without a rule, a push
+     * replaces OTLP totals, unless it is an import that adds to them.
+     */
     private Optional<Aggregation> aggregationOf(Command.Push push) {
         return push.imported().isPresent() ? delta.aggregationOfTotals(push.key()) : delta.aggregationOf(push.key());
     }
@@ -139,7 +148,10 @@ final class PushWriter {
                 .apply();
     }
 
-    /** Client libraries use PUT by default, which must not remove the metrics of other senders. */
+    /**
+     * Creates the transaction that stores new totals. It always has POST semantics, because client libraries default to
+     * PUT, which must not remove other senders' metrics.
+     */
     private PushTransaction ofTotals(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
         changed.add(key);
         Command.Push post = new Command.Push(

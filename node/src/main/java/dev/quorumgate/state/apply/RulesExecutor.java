@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies changes of the rules. Limits need the number of groups and series that each rule matches. Counting them can take several entries, and the
- * old rules apply until it is complete.
+ * Applies rule changes. Enforcing limits requires the number of groups and series that each rule matches. Counting them
+ * can span several log entries, and the old rules stay in effect until the count is complete.
  */
 final class RulesExecutor {
     private final EntryContext entry;
@@ -64,7 +64,10 @@ final class RulesExecutor {
         return new Backlog.RuleChange(id, document, ActiveRules.noUsage(document), 0, GroupScan.FIRST);
     }
 
-    /** Counts until all rules are counted, or the command has to pause. One rule at a time makes the best use of remembered matches. */
+    /**
+     * Counts the groups and series of each rule that has limits, until done or until the command must pause. Processing
+     * one rule at a time makes the best use of the selector match cache.
+     */
     static Backlog.RuleChange count(GroupsDelta delta, Backlog.RuleChange change) {
         List<Rule> rules = change.document().list();
         List<ActiveRules.Usage> usage = new ArrayList<>(change.usage());

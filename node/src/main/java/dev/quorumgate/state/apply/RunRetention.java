@@ -21,13 +21,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what becomes of the runs and the settings of a group that is deleted, expires or is retired. */
+/**
+ * Decides what happens to a group's runs and ping settings when the group is deleted, expires or is retired. They are
+ * discarded, moved to the trash, or kept in a group tombstone.
+ */
 record RunRetention(EntryContext entry) {
     private static final int FAILURES_ENDED_MAX = 500;
 
     record Retired(Group group, Remains remains) {}
 
-    /** Jobs delete their own groups by their paths. That ends a failure, but the next run is still expected. */
+    /**
+     * Updates the run history for a deletion by URL path, which is how jobs delete their own groups. The deletion
+     * clears a failure, but the next run is still expected.
+     */
     void deletedByPath(GroupingKey key, @Nullable Group stored, Permissions client) {
         HistoryDelta history = entry.history();
         history.forgetRefusal(key);
@@ -35,7 +41,7 @@ record RunRetention(EntryContext entry) {
             deletedInFormat8(key, stored, client);
             return;
         }
-        // The path of a job that has no such group stands for its expired failures.
+        // A job-only path that matches no stored group clears the failures of the job's expired groups.
         Stream<Group> gone = key.labels().size() == 1 && stored == null
                 ? history.deletableGone(key.job(), client).stream()
                         .filter(group -> group.isExpired()
@@ -59,9 +65,10 @@ record RunRetention(EntryContext entry) {
     }
 
     /**
-     * Any other deletion that leaves a job no stored group is meant for the gone groups that it selects, too.
+     * Updates the run history for a deletion by selector or key list. If the job has no stored groups left, the
+     * deletion also removes the job's group tombstones that it selects.
      *
-     * @param deletion the id under which they go to the trash
+     * @param deletion the deletion ID under which the tombstones are moved to the trash
      */
     void deleted(GroupingKey key, Predicate<GroupingKey> isSelected, Permissions client, long deletion) {
         HistoryDelta history = entry.history();
@@ -77,7 +84,10 @@ record RunRetention(EntryContext entry) {
         endSettingsOfEmptyJob(key.job());
     }
 
-    /** Forgets all that lets a job exist without groups. The trash keeps the checks and the settings for an undo. */
+    /**
+     * Removes all history that lets a job exist without groups. The trash keeps the checks and the settings for an
+     * undo.
+     */
     void wiped(long deletion) {
         HistoryDelta history = entry.history();
         if (!entry.format().mergesOnUndo()) {
@@ -96,7 +106,7 @@ record RunRetention(EntryContext entry) {
                     }
                 }));
         history.wipe();
-        // These go with the groups of their jobs, which may take several entries.
+        // These settings are removed with their jobs' groups, which may take several entries.
         ofStoredJobs.forEach(
                 settings -> history.changeLedger(settings.key().job(), ledger -> ledger.with(Optional.of(settings))));
     }
@@ -114,7 +124,10 @@ record RunRetention(EntryContext entry) {
         }
     }
 
-    /** Forgets what the trash has taken over. The settings of the whole job end only with a key that can bring them back. */
+    /**
+     * Removes the history of a retired key, which the trash now holds. Job-wide settings are removed only if restoring
+     * this key would bring them back.
+     */
     void retired(GroupingKey key, Remains remains) {
         entry.history().forgetGone(key);
         entry.history().removed(key);
@@ -143,7 +156,10 @@ record RunRetention(EntryContext entry) {
         }
     }
 
-    /** Returns a group that is about to lose its metrics. Pings move the push time too, so only its runs can show that it was pushed. */
+    /**
+     * Returns the group with its last push recorded in its run history, before the group loses its metrics. Pings also
+     * update the push time, so afterwards only the run history can show that metrics were pushed.
+     */
     Group withPushNoted(Group group) {
         RunHistory runs = group.runs();
         long pushed = entry.format().keepsAllGoneGroups()
@@ -158,7 +174,7 @@ record RunRetention(EntryContext entry) {
                 : group;
     }
 
-    /** Returns what the trash needs to undo the retirement of a key; null if nothing is known about it. */
+    /** Returns the data that the trash needs to undo the retirement of a key, or null if the key is unknown. */
     @Nullable
     Retired retiring(GroupingKey key, @Nullable Group stored) {
         HistoryDelta history = entry.history();
@@ -183,7 +199,10 @@ record RunRetention(EntryContext entry) {
         return new Retired(withTrashedMetrics(group), new Remains(place, refusal, ofJob));
     }
 
-    /** A refused push can create a group without taking over its runs. */
+    /**
+     * Returns the stored group with the runs of its tombstone, if it has not run itself. A rejected push can create a
+     * group without inheriting these runs.
+     */
     private Group withRunsOf(@Nullable Group gone, Group stored) {
         return gone == null || stored.lastRunNanos() != 0
                 ? stored
@@ -193,7 +212,10 @@ record RunRetention(EntryContext entry) {
                         .build();
     }
 
-    /** The trash has one version of each group, so a group without metrics takes over those of its expiry or deletion. */
+    /**
+     * Returns the group with the metrics that its earlier expiry or deletion moved to the trash, unless it has metrics
+     * itself. The trash keeps only one version of each group.
+     */
     private Group withTrashedMetrics(Group group) {
         boolean hasOwn = group.wasPushed() && entry.groups().group(group.key()) != null;
         return trashed(group.key())
@@ -213,7 +235,10 @@ record RunRetention(EntryContext entry) {
                 .filter(Group::wasPushed);
     }
 
-    /** The settings of a whole job may end with a stored group, and an undo has to bring them back. */
+    /**
+     * Returns the job-wide settings to keep in the trash with a group. Deleting the group may remove these settings,
+     * and an undo must restore them.
+     */
     Remains remainsOf(Group group) {
         Optional<JobRunCounters.Description> ofJob =
                 entry.history().ledgers().of(group.key().job()).description();

@@ -35,7 +35,10 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes, expires, merges and recounts single series of a group, until the command has to pause. The times of the group stay as they are. For one use. */
+/**
+ * Deletes, expires, merges or recounts individual series of a group, pausing when the work limit is reached. The
+ * group's timestamps do not change. Single-use.
+ */
 final class SeriesExecutor {
     private final EntryContext entry;
     private final Caller caller;
@@ -43,7 +46,7 @@ final class SeriesExecutor {
     private final Totals totals;
     private final GroupingKey key;
 
-    /** The series that this command has deleted, by the names of their families. */
+    /** The series that this command has deleted, by family name. */
     private final SortedMap<String, GroupFamily> deleted = new TreeMap<>(CodePointOrder.INSTANCE);
 
     private long changed;
@@ -107,7 +110,10 @@ final class SeriesExecutor {
         };
     }
 
-    /** A push may have come since the leader chose the series. */
+    /**
+     * Removes the selected series that are still due to expire. A push may have renewed them since the leader selected
+     * them.
+     */
     private void expire(GroupFamily stored, MetricFamily chosen, Duration after) {
         LongPredicate isDue = delta.rules().isDue(stored, after);
         if (chosen.metricCount() > 0) {
@@ -134,14 +140,17 @@ final class SeriesExecutor {
         }
     }
 
-    /** A group with an empty grouping label ends with its last series. */
+    /**
+     * Writes merged totals to the target group. A source group with an empty grouping label is removed once its last
+     * series has moved.
+     */
     private void moveTo(GroupingKey target, GroupFamily sum) {
         Group source = group();
         if (!target.equals(key) && source.families().size() == 0) {
             delta.remove(source);
         }
         if (!target.equals(key) && entry.history().importOf(key).sequence() != 0) {
-            entry.history().imported(key, ImportedKeys.Entry.ADDED); // so that a repeated import is not merged again
+            entry.history().imported(key, ImportedKeys.Entry.ADDED); // so that a retried import is not merged again
         }
         delta.write(delta.heirOf(source, target, caller.sequence()), List.of(sum), List.of(), caller.sequence());
     }
@@ -152,7 +161,7 @@ final class SeriesExecutor {
         return stored;
     }
 
-    /** Removes the chosen series whose time passes the test, and returns them. */
+    /** Removes and returns the selected series whose timestamp satisfies the predicate. */
     private GroupFamily remove(GroupFamily stored, MetricFamily chosen, LongPredicate isRemoved) {
         SeriesTree series = totals.seriesOf(stored);
         SeriesTree removed = series.among(chosen, totals::spend).withTime(isRemoved);
@@ -168,7 +177,10 @@ final class SeriesExecutor {
         return stored.with(removed);
     }
 
-    /** Adds the deleted series to those of the earlier parts of the deletion. Returns false if the trash has no room for them. */
+    /**
+     * Moves the deleted series to the trash, merging them with earlier chunks of the same deletion. Returns false if
+     * the trash has no capacity for them.
+     */
     private boolean moveToTrash(long id) {
         DeletedGroup earlier = entry.trash().series(key, id);
         GroupFamilies families =
@@ -186,7 +198,10 @@ final class SeriesExecutor {
         return fits;
     }
 
-    /** A push during the deletion can give the family a type, or replace it by one of another type. */
+    /**
+     * Combines two sets of deleted series of one family, or returns only the later set if their types are incompatible.
+     * A push during the deletion can declare or change the family's type.
+     */
     private GroupFamily union(GroupFamily earlier, GroupFamily later) {
         MetricType type = later.metadata().type();
         return earlier.metadata().type() == type || (earlier.metadata().type() == MetricType.UNTYPED && type.isPlain())

@@ -6,10 +6,10 @@ import dev.quorumgate.state.view.StateView;
 import java.util.List;
 
 /**
- * The result of a batch.
+ * The result of applying a batch of commands to a state view.
  *
- * @param next the view after it
- * @param outcomes one for each command, in their order
- * @param steps the work that it took, as {@link EntryWorkMeter} counts it
+ * @param next the view after the batch
+ * @param outcomes one outcome per command, in command order
+ * @param steps the work units used, as counted by {@link EntryWorkMeter}
  */
 public record StateTransition(StateView next, List<Outcome> outcomes, long steps) {}

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds a view from stored records: first all names, then the groups. Derived data is computed again.
- * For one thread, and for one use.
+ * Builds a state view from stored records, and recomputes the derived data. All family names must be added before the
+ * groups. Single-use and not thread-safe.
  */
 public final class ViewBuilder {
     private final GroupsDelta delta = new GroupsDelta(StateView.EMPTY, EntryFormat.UNBOUNDED);
@@ -35,7 +35,9 @@ public final class ViewBuilder {
     private long latestSequence;
     private long latestNanos;
 
-    /** A type with which groups have a name, and the sequence number of the command that introduced it. */
+    /**
+     * A type under which groups store a family name, and the sequence number of the command that introduced the type.
+     */
     public record HeldType(MetricType type, long since) {}
 
     public void name(String name, Optional<String> help, Optional<String> unit, List<HeldType> types) {
@@ -47,7 +49,7 @@ public final class ViewBuilder {
         delta.names().restoreName(FamilyIndexEntry.restored(name, help, unit, holders));
     }
 
-    /** Adds a group with these families, which are sorted by name, in place of its own. */
+    /** Adds a group, replacing its families with {@code families}, which must be sorted by name. */
     public void group(Group group, List<GroupFamily> families) {
         latestSequence = Math.max(latestSequence, Math.max(group.since(), group.pushSequence()));
         latestNanos = Math.max(
@@ -72,9 +74,9 @@ public final class ViewBuilder {
     }
 
     /**
-     * Must follow all groups.
+     * Sets the active rules. Must be called after all groups have been added.
      *
-     * @param usage for each rule; if an earlier version has not stored it, the groups are counted
+     * @param usage the group and series counts of each rule; recomputed if an earlier version did not store them
      */
     public void rules(
             Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<ActiveRules.Usage> usage) {
@@ -90,7 +92,7 @@ public final class ViewBuilder {
                                 .usage()));
     }
 
-    /** Must follow all groups. */
+    /** Sets the backlog of unfinished operations. Must be called after all groups have been added. */
     public void backlog(Backlog backlog) {
         delta.setBacklog(backlog);
     }
@@ -132,10 +134,10 @@ public final class ViewBuilder {
     }
 
     /**
-     * Returns the view, if it is the one that was stored.
+     * Builds the view, and verifies it against the stored position and state hash.
      *
-     * @param storedFormat see {@link StateView#storedFormat}
-     * @throws IllegalStateException if records are missing, superfluous or changed; the message names them if possible
+     * @param storedFormat the value for {@link StateView#storedFormat}
+     * @throws IllegalStateException if records are missing, unexpected or modified; the message names them if possible
      */
     public StateView finish(StateView.Position stored, int storedFormat) {
         for (Leaf<String, FamilyIndexEntry> leaf : delta.names().byName()) {
@@ -161,7 +163,9 @@ public final class ViewBuilder {
         return view;
     }
 
-    /** Returns the view with the hash that its records have, whatever was stored. */
+    /**
+     * Builds the view without verification. Its state hash is computed from the records, regardless of the stored hash.
+     */
     public StateView unchecked(StateView.Position stored, int storedFormat) {
         return delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history, storedFormat);
     }

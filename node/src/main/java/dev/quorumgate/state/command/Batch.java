@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * One log entry as the state machine sees it.
+ * A decoded Raft log entry, which is the input of the state machine.
  *
- * @param index index of the entry in the log
- * @param proposedAtNanos when the leader appended the entry, in Unix nanoseconds by the leader's clock
- * @param commands applied in this order, as a whole
- * @param format the {@link LogFormat} of the entry, which selects the rules; older versions must get the same results from the formats that they read
- * @param trashBytesMax room for deleted groups; empty for as much as they take now
- * @param quota for the tables beside the groups
- * @param origins the parts of the commands, in their order; empty for a trial
+ * @param index the entry's log index
+ * @param proposedAtNanos the time when the leader appended the entry, in Unix nanoseconds by the leader's clock
+ * @param commands the commands, which are applied together in this order
+ * @param format the entry's {@link LogFormat}, which selects the state machine's behavior; all versions that read a
+ *     format must get the same results
+ * @param trashBytesMax the trash size limit, or empty to limit the trash to its current size
+ * @param quota the size limits of the auxiliary tables
+ * @param origins the proposers of consecutive ranges of the commands, in order; empty for a dry run
  */
 public record Batch(
         long index,
@@ -24,10 +25,10 @@ public record Batch(
         List<Origin> origins) {
 
     /**
-     * Consecutive commands that one node has sent together.
+     * Identifies a range of consecutive commands that one node proposed together.
      *
-     * @param sender differs after each start of that node
-     * @param callId grows, and stays the same if the commands are sent again
+     * @param sender the ID of the proposing process, which changes whenever the node restarts
+     * @param callId an increasing number that stays the same when the commands are retried
      */
     public record Origin(String sender, long callId, int commands) {}
 
@@ -36,12 +37,12 @@ public record Batch(
         origins = List.copyOf(origins);
     }
 
-    /** Creates a batch without origins. */
+    /** Creates a batch that has no proposer information and no table quota. */
     public Batch(long index, long proposedAtNanos, List<Command> commands, int format, OptionalLong trashBytesMax) {
         this(index, proposedAtNanos, commands, format, trashBytesMax, TableQuota.UNLIMITED, List.of());
     }
 
-    /** Creates a batch that the current rules apply to, without a limit on the trash. */
+    /** Creates a batch in the newest log format, without a trash size limit. */
     public Batch(long index, long proposedAtNanos, List<Command> commands) {
         this(index, proposedAtNanos, commands, LogFormat.NEWEST, OptionalLong.of(Long.MAX_VALUE));
     }

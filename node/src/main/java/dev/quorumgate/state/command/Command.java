@@ -19,14 +19,17 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * One replicated write. It has every input of {@code CommandExecutor.apply} except the time, which is in the batch. So the result is the
- * same on every node, whatever its flags are.
+ * A replicated write. A command carries every input that {@code CommandExecutor.apply} needs except the time, which is
+ * in the batch. The result is therefore the same on every node, regardless of the node's flags.
  */
 public sealed interface Command {
-    /** Dispatches by kind. A new kind of command breaks the build until each caller handles it. */
+    /**
+     * Calls the visitor method for this command's type. A new command type does not compile until every visitor handles
+     * it.
+     */
     <R> R match(Cases<R> cases);
 
-    /** One method for each kind of command. */
+    /** A visitor with one method per command type. */
     interface Cases<R> {
         R push(Push push);
 
@@ -65,21 +68,22 @@ public sealed interface Command {
         R keyedPush(KeyedPush keyed);
     }
 
-    /** A command for any number of items, which {@code MultiEntryCommandRunner} sends in parts. */
+    /** A command with any number of items, which {@code MultiEntryCommandRunner} sends in chunks. */
     sealed interface InParts extends Command {
         int itemCount();
 
         long bytesOf(int item);
 
         /**
-         * Returns the same command for some of the items. Further parts follow unless {@code to} is the number of items.
+         * Returns this command restricted to the items in {@code [from, to)}. More chunks follow unless {@code to}
+         * equals the item count.
          *
-         * @param id from the outcome of an earlier part
+         * @param id the operation ID from an earlier chunk's outcome, or empty for the first chunk
          */
         Command part(int from, int to, OptionalLong id);
     }
 
-    /** A command whose items are groups. */
+    /** A chunked command whose items are grouping keys. */
     sealed interface ForKeys extends InParts {
         List<GroupingKey> keys();
 
@@ -95,13 +99,14 @@ public sealed interface Command {
     }
 
     /**
-     * When another gateway accepted a push and last refused one, in Unix nanoseconds. Times after that of the log entry are
-     * replaced by it. If the group was pushed or deleted here later, it does not change.
+     * The original timestamps and the options of an imported push. The timestamps are the source gateway's last
+     * accepted and last rejected push, in Unix nanoseconds, and are capped at the log entry's time. By default, an
+     * import does not change a group that was pushed or deleted locally at a later time.
      *
-     * @param failedAtNanos 0 for never
-     * @param undoesDeletion whether a group that was deleted here later is stored nevertheless
-     * @param addsToTotals whether the values are added to totals that were pushed here, once
-     * @param saved present if the push is a group of a backup, which has rules of its own
+     * @param failedAtNanos the time of the last rejected push, or 0 if there was none
+     * @param undoesDeletion true to store the group even if it was deleted locally at a later time
+     * @param addsToTotals true to add the values, once, to locally pushed totals
+     * @param saved the group's additional state if it comes from a backup, which is imported with different semantics
      */
     record Times(
             long pushedAtNanos,
@@ -127,22 +132,23 @@ public sealed interface Command {
         }
     }
 
-    /** The families that a push replaces. */
+    /** Determines which stored families a push replaces. */
     enum Scope {
-        /** PUT: all families of the group. */
+        /** Replaces all families of the group, as PUT does. */
         GROUP,
-        /** POST: the families whose names are in the push. */
+        /** Replaces only the pushed families, as POST does. */
         NAMED_FAMILIES
     }
 
     /**
-     * A push that is consistent in itself.
+     * Stores a push that has been checked for internal consistency.
      *
-     * @param families sorted by name, with unique names; a family without metrics removes the stored one of that name
-     * @param checked whether to refuse the push if it contradicts other groups
-     * @param limits the push is refused if more than this would be stored, checked or not
-     * @param source address of the client, {@code host:port}, for the failure record and {@code RecentPushers}
-     * @param imported empty unless the push is an import
+     * @param families the pushed families, sorted by their unique names; an empty family removes the stored family of
+     *     that name
+     * @param checked true to reject the push if it conflicts with other groups
+     * @param limits the cardinality limits, which apply even to an unchecked push
+     * @param source the client's address as {@code host:port}, for the failure record and {@code RecentPushers}
+     * @param imported the import metadata, or empty if the push is not an import
      */
     record Push(
             GroupingKey key,
@@ -157,7 +163,7 @@ public sealed interface Command {
             families = List.copyOf(families);
         }
 
-        /** Returns the same push as an import from a gateway that accepted it at these times. */
+        /** Returns a copy of this push that is marked as an import, with the source gateway's timestamps. */
         public Push importedWith(Times times) {
             return new Push(key, families, scope, checked, limits, source, Optional.of(times));
         }
@@ -169,8 +175,8 @@ public sealed interface Command {
     }
 
     /**
-     * Several pushes that take effect together or not at all. Each is checked after the ones before it. If one is refused, only
-     * the failure time of its group changes, as for a single push.
+     * Applies several pushes atomically. Each push is checked against the state that the preceding pushes leave. If a
+     * push is rejected, only its group's failure time changes, as for a single push.
      */
     record PushGroups(List<Push> pushes) implements Command {
         public PushGroups {
@@ -184,11 +190,11 @@ public sealed interface Command {
     }
 
     /**
-     * A push that contradicts itself. It changes the failure time of its group and nothing else.
+     * Records the failure of an internally inconsistent push. Changes only the group's failure time and reason.
      *
-     * @param reason the text for the client
-     * @param limits if there are any, no group is created for the failure time
-     * @param source address of the client, {@code host:port}
+     * @param reason the error message for the client
+     * @param limits the cardinality limits; if any is set, no group is created to hold the failure time
+     * @param source the client's address as {@code host:port}
      */
     record RecordFailure(GroupingKey key, String reason, StoreLimits limits, String source) implements Command {
         public RecordFailure {
@@ -204,10 +210,11 @@ public sealed interface Command {
     }
 
     /**
-     * A push that was refused for any fault of its own. It makes its job fail on all nodes, and changes nothing that a scrape shows.
+     * Records a push that was rejected because of a client error. The job is then reported as failing on all nodes, but
+     * the scraped groups do not change.
      *
-     * @param reason the text for the client, or its beginning
-     * @param source address of the client, {@code host:port}
+     * @param reason the error message for the client, possibly truncated
+     * @param source the client's address as {@code host:port}
      */
     record NoteRefusal(GroupingKey key, String reason, String source) implements Command {
         @Override
@@ -216,14 +223,14 @@ public sealed interface Command {
         }
     }
 
-    /** What a {@link Ping} reports. */
+    /** The run event that a {@link Ping} reports. */
     enum Signal {
         START,
-        /** Only output. */
+        /** The ping carries only log output. */
         LOG,
-        /** An end with an exit code. */
+        /** The run ended with an exit code. */
         EXIT,
-        /** A failure without an exit code. */
+        /** The run failed without an exit code. */
         FAIL;
 
         public boolean isEnd() {
@@ -232,11 +239,12 @@ public sealed interface Command {
     }
 
     /**
-     * The report of a run. The metrics that it sets are checked like those of a {@link Push}.
+     * Reports the start, output or end of a run. The gauges that a ping sets are checked like the metrics of a
+     * {@link Push}.
      *
-     * @param runId the hash of the id of the run, or else of the idempotency key of an end; 0 for none
-     * @param output the end of the text that came with it
-     * @param host for display; it may be empty
+     * @param runId the hash of the run ID, or else of the final ping's idempotency key; 0 if there is neither
+     * @param output the tail of the log output sent with the ping
+     * @param host the host name to display, which may be empty
      */
     record Ping(
             GroupingKey key,
@@ -258,14 +266,16 @@ public sealed interface Command {
     }
 
     /**
-     * Points that one process has exported over OTLP. They are added to totals whatever the rules say, and a refused one does not affect the others.
+     * Stores the data points that one process has exported over OTLP. They are aggregated regardless of the rules, and
+     * a rejected point does not affect the others.
      *
-     * @param resourceLabels the names that the proposer has taken from the rules for {@code key}
-     * @param process empty if the proposer knows only format 7
-     * @param id the same for its retries; 0 if it has no deltas, so that a retry does no harm
-     * @param isContinuation whether it is a later part of a large export, which must not end a problem that an earlier part has shown
-     * @param refused the points that the proposer has left out
-     * @param senderBytesMax the room for all that the cluster remembers about senders
+     * @param resourceLabels the label names that the proposing node took from the rules to build {@code key}
+     * @param process the exporting process, or empty if the proposing node supports only format 7
+     * @param id the export's ID, which its retries share; 0 if it has no delta points, which makes a retry harmless
+     * @param isContinuation true for a later chunk of a large export, which must not clear a problem that an earlier
+     *     chunk reported
+     * @param refused the points that the proposing node has already rejected
+     * @param senderBytesMax the size limit for all state that the cluster keeps about senders
      */
     record Export(
             GroupingKey key,
@@ -285,7 +295,7 @@ public sealed interface Command {
             return metrics.stream().map(Points::family).toList();
         }
 
-        /** Returns a POST of these totals, with the checks and the source of this export. */
+        /** Returns a POST push of the given totals, with this export's check setting, limits and client address. */
         public Push asPush(GroupingKey keyOfTotals, List<MetricFamily> totals) {
             return new Push(keyOfTotals, totals, Scope.NAMED_FAMILIES, checked, limits, source, Optional.empty());
         }
@@ -297,11 +307,11 @@ public sealed interface Command {
     }
 
     /**
-     * The points of one metric in an {@link Export}.
+     * The data points of one metric in an {@link Export}.
      *
-     * @param family in canonical form, except that neighbours can have the same labels
-     * @param streams one for each point if they are cumulative; otherwise none
-     * @param places one for each point if the export has a process
+     * @param family the points in canonical form, except that adjacent series can have equal labels
+     * @param streams the stream IDs of each point, or empty unless the points are cumulative
+     * @param places the key of each point, if the export identifies its process
      */
     record Points(
             MetricFamily family,
@@ -315,7 +325,10 @@ public sealed interface Command {
         }
     }
 
-    /** Deletes exactly this group with its times. It has no effect if there is no such group. */
+    /**
+     * Deletes the group with exactly this key, including its push and failure times. Has no effect if the group does
+     * not exist.
+     */
     record Delete(GroupingKey key) implements Command {
         @Override
         public <R> R match(Cases<R> cases) {
@@ -324,22 +337,24 @@ public sealed interface Command {
     }
 
     /**
-     * Deletes the groups that the selector matches. If they are many, the deletion continues in the {@code Backlog}.
+     * Deletes the groups that a selector matches. A large deletion continues in the {@code Backlog}.
      *
-     * @param expectedCount if another number of groups matches, nothing is deleted
-     * @param stepsMax for a deletion without a backlog: if the patterns need more steps of a {@link Selection}, nothing is deleted
-     * @param seenSequence the position of the view in which the node has tried the selector and checked the count; groups that were created
-     *     later are spared. Without it, the deletion takes effect at once, however long that takes
+     * @param expectedCount the number of groups that must match, or else nothing is deleted
+     * @param stepsMax the limit on {@link Selection} matching steps for a deletion that does not use the backlog; if it
+     *     is exceeded, nothing is deleted
+     * @param seenSequence the sequence number of the view in which the receiving node tested the selector and checked
+     *     the count; groups created later are not deleted. If empty, the deletion completes in one entry, however long
+     *     that takes
      */
     record DeleteMatching(GroupSelector selector, OptionalLong expectedCount, long stepsMax, OptionalLong seenSequence)
             implements Command {
-        /** No limit on the steps. */
+        /** The {@code stepsMax} value that disables the limit on selector matching. */
         public static final long UNLIMITED_STEPS = Long.MAX_VALUE;
 
         /**
-         * Creates the deletion after its selector was tried in a linearizable view, and the expected number of groups matched.
+         * Creates a deletion whose selector and expected count have been checked against a linearizable view.
          *
-         * @param sequence the position of that view
+         * @param sequence the sequence number of the checked view
          */
         public static DeleteMatching seenAt(long sequence, GroupSelector selector, OptionalLong expectedCount) {
             return new DeleteMatching(selector, expectedCount, Selection.STEPS_MAX, OptionalLong.of(sequence));
@@ -351,20 +366,21 @@ public sealed interface Command {
         }
     }
 
-    /** What a {@link DeleteGroups} does with its keys. */
+    /** The action that {@link DeleteGroups} applies to each key. */
     enum Purpose {
         DELETE,
-        /** A key needs no stored group. Its runs and settings go to the trash. */
+        /** Retires the key by moving its runs and settings to the trash. The key does not need a stored group. */
         RETIRE,
-        /** Only the runs of gone groups are dropped. The leader has found that no state depends on them. */
+        /** Removes only the group tombstone, after the leader has determined that no job state depends on it. */
         FORGET
     }
 
     /**
-     * Deletes those of these groups that exist. For choices that no selector expresses.
+     * Deletes the listed groups, skipping any that do not exist. Used for sets of groups that no selector can express.
      *
-     * @param deletion the deletion that this continues; groups that were pushed after its beginning are spared
-     * @param hasMore whether another command will continue it
+     * @param deletion the ID of the deletion that this command continues, if any; groups pushed after the deletion
+     *     started are not deleted
+     * @param hasMore true if another command will continue the deletion
      */
     record DeleteGroups(List<GroupingKey> keys, Purpose purpose, OptionalLong deletion, boolean hasMore)
             implements ForKeys {
@@ -399,13 +415,16 @@ public sealed interface Command {
         }
     }
 
-    /** Brings groups back from the {@code Trash}. It skips those that later pushes have replaced, and those that would be refused as a {@link Push}. */
+    /**
+     * Restores groups from the {@code Trash}. Skips groups that later pushes have replaced, and groups that would be
+     * rejected as a {@link Push}.
+     */
     record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ForKeys {
         public Restore {
             keys = List.copyOf(keys);
         }
 
-        /** Creates a restore that is checked like the pushes to this node. */
+        /** Creates a restore command with the same consistency checks and limits as this node's pushes. */
         public static Restore of(List<GroupingKey> keys, PushRules rules) {
             return new Restore(keys, rules.checked(), rules.store());
         }
@@ -421,24 +440,25 @@ public sealed interface Command {
         }
     }
 
-    /** What becomes of the series of a {@link ChangeSeries}. */
+    /** The action that {@link ChangeSeries} applies to each series. */
     enum SeriesAction {
-        /** They go to the trash. */
+        /** Moves the series to the trash. */
         DELETE,
-        /** Those that are due are removed. */
+        /** Removes the series if its TTL has elapsed. */
         EXPIRE,
-        /** They are added to the totals that have their labels without the empty ones. */
+        /** Adds the series to the total that has the same labels, apart from empty labels. */
         MERGE,
-        /** They are sums of levels, and lose the parts of processes that have fallen silent. */
+        /** Recomputes a gauge sum without the contributions of inactive OTLP processes. */
         RECOUNT
     }
 
     /**
-     * Changes those of these series that a group has. The proposer has chosen them in a view, with {@code SeriesChangeBuilder}.
+     * Applies an action to the listed series of a group, skipping any that do not exist. The proposing node selects the
+     * series from a view with {@code SeriesChangeBuilder}.
      *
-     * @param series each has a name, and labels without values; one without metrics stands for the whole family
-     * @param deletion the deletion that this continues
-     * @param hasMore whether another command will continue it
+     * @param series the family names and series labels, without sample values; an empty family selects all its series
+     * @param deletion the ID of the deletion that this command continues, if any
+     * @param hasMore true if another command will continue the operation
      */
     record ChangeSeries(
             GroupingKey key, SeriesAction action, List<MetricFamily> series, OptionalLong deletion, boolean hasMore)
@@ -468,7 +488,10 @@ public sealed interface Command {
         }
     }
 
-    /** Brings series of one deletion back from the {@code Trash}. It is repeated until none is left, and checked like a {@link Push}. */
+    /**
+     * Restores the series of one deletion from the {@code Trash}, with the same checks as a {@link Push}. The command
+     * is repeated until no series remain.
+     */
     record RestoreSeries(GroupingKey key, long deletion, boolean checked, StoreLimits limits) implements Command {
         @Override
         public <R> R match(Cases<R> cases) {
@@ -477,16 +500,16 @@ public sealed interface Command {
     }
 
     /**
-     * Replaces the rules.
+     * Replaces the rules document.
      *
-     * @param ifVersion the version that the present rules must have
+     * @param ifVersion the version that the current rules must have, or empty for an unconditional update
      */
     record SetRules(Rules rules, OptionalLong ifVersion) implements Command {
         public SetRules(Rules rules) {
             this(rules, OptionalLong.empty());
         }
 
-        /** Returns whether it would undo a change that its author has not seen. */
+        /** Returns whether this command would overwrite a rule change that its author has not seen. */
         public boolean isOutdatedBy(Rules present, long version) {
             return ifVersion.orElse(version) != version && !rules.equals(present);
         }
@@ -498,9 +521,10 @@ public sealed interface Command {
     }
 
     /**
-     * Advances the {@code ExpiryClock}, and expires those of these groups that are due then.
+     * Advances the {@code ExpiryClock}, and then expires the listed groups whose TTL has elapsed.
      *
-     * @param clockNanos the reading that the leader saw; at another one the clock stays, so that no time counts twice
+     * @param clockNanos the clock value that the leader read; if the clock has changed since, it is not advanced, so
+     *     that no interval counts twice
      */
     record Expire(long clockNanos, long elapsedNanos, List<GroupingKey> keys) implements ForKeys {
         public Expire {
@@ -519,12 +543,12 @@ public sealed interface Command {
     }
 
     /**
-     * Does the next step of some work in the {@code Backlog}. If that work is complete, the outcome is its result.
+     * Continues a paused operation in the {@code Backlog}. Once the operation is complete, the outcome is its result.
      *
-     * @param id that of a deletion or of a change of the rules, or {@link #TRASH}
+     * @param id the ID of a deletion or a rule change, or {@link #TRASH}
      */
     record Resume(long id) implements Command {
-        /** Stands for the shrinking of the trash. No command has this sequence number. */
+        /** The operation ID for shrinking the trash. No command has this sequence number. */
         public static final long TRASH = 0;
 
         @Override
@@ -534,10 +558,11 @@ public sealed interface Command {
     }
 
     /**
-     * A command of an HTTP client. Its rights are checked when it is applied, so a node that lags behind cannot use outdated rules.
+     * Wraps a command with the identity of its HTTP client. Permissions are checked when the command is applied, so a
+     * lagging node cannot authorize it with outdated rules.
      *
-     * @param userNames the names of the client; none if it is anonymous
-     * @param idempotencyKey a hash of the key that the client sent
+     * @param userNames the client's user names, or empty if it is anonymous
+     * @param idempotencyKey the hash of the idempotency key that the client sent, if any
      */
     record Request(Command command, List<String> userNames, Optional<UUID> idempotencyKey) implements Command {
         public Request {
@@ -550,7 +575,7 @@ public sealed interface Command {
         }
     }
 
-    /** A push to the admin port, which has all rights, with the hash of its idempotency key. */
+    /** A push to the admin port, together with the hash of its idempotency key. The admin port has all permissions. */
     record KeyedPush(Push push, UUID idempotencyKey) implements Command {
         @Override
         public <R> R match(Cases<R> cases) {

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Prepares the points of one resource for the log, with the labels and the checks of {@link PushCommands}. A large export is cut into parts, so
- * that each is little work for the state machine. For one use.
+ * Prepares the data points of one OTLP resource for the Raft log, applying the grouping labels and checks of
+ * {@link PushCommands}. A large export is split into chunks, so that each command is cheap to apply. Single-use.
  */
 public final class ExportCommands {
     private static final int PART_POINTS_MAX = 1000;
@@ -33,11 +33,11 @@ public final class ExportCommands {
     private final List<Warning> warnings = new ArrayList<>();
     private RefusedPoints refused = RefusedPoints.NONE;
 
-    // The room that is left in the last part.
+    // The remaining capacity of the last chunk.
     private int pointsLeft;
     private int bytesLeft;
 
-    /** The metrics for each {@link Command.Export}, and the points that were left out. */
+    /** A split export: the metrics for each {@link Command.Export}, and the points that were rejected. */
     public record Parts(List<List<Command.Points>> each, RefusedPoints refused, List<Warning> warnings) {}
 
     private ExportCommands(GroupingKey key, ExportingProcess process, PushRules rules) {
@@ -72,7 +72,7 @@ public final class ExportCommands {
                 : family;
     }
 
-    /** Returns the points that can be stored, sorted by their stored labels. */
+    /** Validates a family's data points, and returns the valid points sorted by their stored labels. */
     private List<ExportedFamily.Point> checked(ExportedFamily family) {
         String name = family.metadata().name();
         List<ExportedFamily.Point> valid = new ArrayList<>();

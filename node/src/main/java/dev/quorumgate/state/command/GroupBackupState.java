@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a backup has of a group besides its pushed metrics. Times are Unix nanoseconds.
+ * The state that a backup stores for a group in addition to its pushed metrics. Times are Unix nanoseconds.
  *
- * @param savedAtNanos the latest time in the log when the backup was taken
- * @param familyTimes when each family was pushed, by name
+ * @param savedAtNanos the latest log entry time when the backup was taken
+ * @param familyTimes the push time of each family, by name
  * @param runGauges the values of the gauges that pings set, by name
- * @param runs those of pings and those of pushes, each with the oldest one first
- * @param output of the last failed run
- * @param replacedBy the host of the last PUT; empty if there was none
- * @param oldestPushNanos the time of the oldest pushed family of the whole group
- * @param isGone whether the group had expired or deleted itself, and only its runs were left
- * @param stated the settings of its pings
- * @param settingsOfJob those that format 8 has stored for the whole job
+ * @param runs the runs reported by pings and the runs reported by pushes, each oldest first
+ * @param output the log output of the last failed run
+ * @param replacedBy the host that sent the last PUT, or empty if there was none
+ * @param oldestPushNanos the push time of the oldest family in the whole group
+ * @param isGone true if only the group's runs remained, because it had expired or its job had deleted it
+ * @param stated the group's ping settings
+ * @param settingsOfJob the job-wide ping settings that log format 8 stored
  */
 public record GroupBackupState(
         long savedAtNanos,
@@ -36,7 +36,7 @@ public record GroupBackupState(
         Optional<SavedSettings> stated,
         Optional<SavedSettings> settingsOfJob,
         Optional<SavedPace> pace) {
-    /** The fields of a {@code Run}, with the code of its kind. */
+    /** The backup form of a {@code Run}, with its kind as a numeric code. */
     public record SavedRun(
             int kind,
             long timeNanos,
@@ -47,9 +47,9 @@ public record GroupBackupState(
             String source,
             String host) {}
 
-    /** The fields of {@code PingSettings}. */
+    /** The backup form of {@code PingSettings}. */
     public record SavedSettings(JobSettings settings, String source, long sinceNanos, long latestNanos) {}
 
-    /** The fields of a {@code RunIntervals}. */
+    /** The backup form of {@code RunIntervals}. */
     public record SavedPace(long firstNanos, long lastNanos, int pauseSeconds, int earlierPauseSeconds) {}
 }

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** An observation about an accepted command, which may not have had the intended effect. */
+/** A notice for the client that an accepted command may not have had the intended effect. */
 public sealed interface Hint {
     /** Returns whether a command was accepted with a hint of this kind. */
     static boolean isGiven(Class<? extends Hint> kind, Outcome outcome) {
@@ -13,17 +13,17 @@ public sealed interface Hint {
     }
 
     /**
-     * No group had exactly the labels of a deletion.
+     * A deletion found no group with exactly the given labels.
      *
-     * @param groupsOfJob number of groups with the same job, counted up to {@link #GROUPS_OF_JOB_MAX}
+     * @param groupsOfJob the number of groups in the same job, capped at {@link #GROUPS_OF_JOB_MAX}
      */
     record NoSuchGroup(int groupsOfJob) implements Hint {
         public static final int GROUPS_OF_JOB_MAX = 1000;
     }
 
-    /** The trash had no room for this number of the deleted groups. */
+    /** Some deleted groups cannot be restored, because the trash had no capacity for them. */
     record NotRestorable(int groups) implements Hint {
-        /** Returns the number in an outcome; 0 without this hint. */
+        /** Returns the number of unrestorable groups that an outcome reports, or 0 if it lacks this hint. */
         public static int in(Outcome outcome) {
             return outcome instanceof Outcome.Accepted accepted
                             && accepted.hint().orElse(null) instanceof NotRestorable lost
@@ -32,29 +32,32 @@ public sealed interface Hint {
         }
     }
 
-    /** A push had no effect, because one with the same idempotency key was added before. */
+    /** A push had no effect, because a push with the same idempotency key was already aggregated. */
     record Repeated() implements Hint {
         public static final String SENTENCE =
                 "a push with this Idempotency-Key was added before, so this one changed nothing";
     }
 
-    /** A metric of a push was dropped, or was combined in another way than its sender may expect. */
+    /** A pushed metric was dropped, or was aggregated differently than its sender may expect. */
     record Treatment(String sentence) implements Hint {}
 
-    /** An import has met totals with counts that were pushed here, or will meet them. */
+    /** Describes how an import interacts with totals that contain, or will contain, locally pushed counts. */
     enum OwnTotals implements Hint {
-        /** They were pushed later, so the imported counts are missing. */
+        /** The local totals were pushed later and are kept, so they lack the imported counts. */
         KEPT,
-        /** They were pushed earlier, and their counts are lost. */
+        /** The local totals were pushed earlier and are replaced, so their counts are lost. */
         REPLACED,
         ADDED_TO,
-        /** They stay as they are, because they have the counts of an earlier import. */
+        /** The local totals are unchanged, because they already include an earlier import. */
         IMPORTED_BEFORE,
-        /** The import was stored with labels that pushes lose, so it stands apart from their totals. */
+        /** The import was stored with labels that aggregation drops, so it remains separate from the local totals. */
         APART
     }
 
-    /** What the import of a group from a backup did. Without any effect, the cluster had all of it already. */
+    /**
+     * The effects of importing a group from a backup. An empty set means that the cluster already had all of the
+     * group's data.
+     */
     record FromBackup(Set<BackupEffect> effects) implements Hint {
         public FromBackup {
             // The order of Set.copyOf differs between processes.
@@ -62,37 +65,37 @@ public sealed interface Hint {
         }
     }
 
-    /** The log and the admin port use these names. */
+    /** An effect of importing a group from a backup. The Raft log and the admin API use the constant names. */
     enum BackupEffect {
-        /** The group, or metrics of it, came back as the backup has them. */
+        /** The group, or some of its metrics, were restored with the backup's values. */
         STORED,
-        /** Counts were added to totals that began again after the backup. */
+        /** The backup's counts were added to totals that were recreated after the backup. */
         ADDED,
-        /** Runs came back. */
+        /** Runs were restored from the backup. */
         RUNS,
-        /** Metrics stay as they are, because they were pushed after the backup. */
+        /** Metrics were left unchanged, because they were pushed after the backup. */
         PUSHED_SINCE,
-        /** Totals stay as they are, because they began before the backup. */
+        /** Totals were left unchanged, because they were created before the backup. */
         TOTALS_KEPT,
-        /** Summed gauges stay as they are, because it is unknown whether they include the saved values. */
+        /** Summed gauges were left unchanged, because it is unknown whether they include the backup's values. */
         GAUGES_KEPT,
-        /** The trash has a later state of the group. */
+        /** The trash has a newer version of the group than the backup. */
         NEWER_IN_TRASH
     }
 
-    /** An import did not change a group, because the group was pushed here later. */
+    /** An import did not change a group, because a local push is more recent. */
     record PushedSince() implements Hint {}
 
-    /** An import did not bring a group back, because the group was deleted here later. */
+    /** An import did not recreate a group, because a local deletion is more recent. */
     record DeletedSince() implements Hint {}
 
-    /** An import did not change a group, because the group has these metrics and times already. */
+    /** An import did not change a group, because the group already has the same metrics and timestamps. */
     record Unchanged() implements Hint {}
 
     /**
-     * Two hosts replace a group in turn.
+     * Two hosts keep overwriting the same group.
      *
-     * @param otherHost the host that pushed before
+     * @param otherHost the host that sent the previous push
      */
     record AlternatingSources(String otherHost) implements Hint {}
 }

@@ -1,6 +1,9 @@
 package dev.quorumgate.state.command;
 
-/** A push exceeds a limit of this node. The message has the size, the limit and its flag. */
+/**
+ * Thrown if a push exceeds one of the receiving node's limits. The message names the actual size, the limit and its
+ * flag.
+ */
 public final class LimitExceededException extends Exception {
     private static final long serialVersionUID = 1L;
 

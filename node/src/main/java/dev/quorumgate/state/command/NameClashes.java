@@ -9,11 +9,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds families that would expose lines with the same name. A summary or histogram {@code x} is also exposed as {@code x_sum},
- * {@code x_count} and {@code x_bucket}.
+ * Finds families whose sample names would collide in a scrape. A summary or histogram {@code x} also exposes
+ * {@code x_sum}, {@code x_count} and, for a histogram, {@code x_bucket}.
  *
- * <p>Source: the check of suffixes in the registry of the Pushgateway. It ignores gauge histograms. Here they count as
- * histograms, because they are exposed in the same way.
+ * <p>Source: the suffix check in the Pushgateway's registry. That check ignores gauge histograms, but this class treats
+ * them as histograms, because they are exposed in the same way.
  */
 public final class NameClashes {
     private static final String COUNT = "_count";
@@ -23,13 +23,13 @@ public final class NameClashes {
 
     private NameClashes() {}
 
-    /** A family that collides with another one. */
+    /** A family whose sample names collide with the checked family's. */
     public record Colliding(String name, MetricType type) {}
 
     /**
-     * Returns the families that collide with one of this name and type, sorted by name.
+     * Returns the families that collide with a family of the given name and type, sorted by name.
      *
-     * @param types the type of the family with a name; null if there is none
+     * @param types looks up a family's type by name, and returns null for an unknown name
      */
     public static List<Colliding> of(String name, MetricType type, Function<String, @Nullable MetricType> types) {
         if (!type.hasSumAndCount() && !hasSuffix(name)) {
@@ -46,7 +46,7 @@ public final class NameClashes {
         return colliding;
     }
 
-    /** Returns the text of the Pushgateway for a collision of {@code name}. */
+    /** Returns the Pushgateway's error message for a name collision between two families. */
     public static String describe(String name, MetricType type, String other, MetricType otherType) {
         if (name.startsWith(other)) {
             return "collected metric named \"" + name + "\" collides with previously collected " + otherType.word()
@@ -58,7 +58,8 @@ public final class NameClashes {
     }
 
     /**
-     * Returns the other names that can collide with a family, and whether those must be the ones with sums, counts and buckets.
+     * Returns the names that could collide with a family: its name without a sum, count or bucket suffix, and its name
+     * with each suffix that it exposes.
      */
     private static List<Related> related(String name, MetricType type) {
         List<Related> related = new ArrayList<>();

@@ -5,57 +5,60 @@ import dev.quorumgate.metrics.model.Warning;
 import java.util.List;
 import java.util.Optional;
 
-/** The replicated decision about one command. */
+/** The result of applying one command, which is the same on every replica. */
 public sealed interface Outcome {
-    /** The command was accepted, without details. */
+    /** The outcome of an accepted command that has no details to report. */
     Outcome ACCEPTED = new Accepted(0, Optional.empty());
 
     /**
      * The command was accepted.
      *
-     * @param deletedGroups number of groups that a deletion or wipe removed
+     * @param deletedGroups the number of groups that a deletion or wipe removed
      */
     record Accepted(long deletedGroups, Optional<Hint> hint) implements Outcome {
-        /** Returns the outcome of a deletion, for some of whose groups the trash may have had no room. */
+        /** Returns the outcome of a deletion, with a hint if some of the groups did not fit in the trash. */
         public static Outcome deleted(long groups, int notRestorable) {
             return new Accepted(
                     groups, notRestorable == 0 ? Optional.empty() : Optional.of(new Hint.NotRestorable(notRestorable)));
         }
     }
 
-    /** The kind of reason for a refusal. */
+    /** The categories of reasons for rejecting a command. */
     enum Cause {
-        /** The command contradicts itself or stored data. */
+        /** The command is internally inconsistent, or conflicts with stored data. */
         INCONSISTENT,
-        /** A limit on stored data or on the time of a selection would be exceeded. */
+        /** A limit on stored data or on selector matching work would be exceeded. */
         LIMIT,
-        /** The groups of a rule would exceed its limit. */
+        /** The groups that a rule matches would exceed the rule's limit. */
         RULE_LIMIT,
         /** The group or the request would exceed a limit by itself, so deleting other groups does not help. */
         TOO_LARGE,
         /** The pushed values cannot be added to the stored ones. */
         NOT_ADDABLE,
-        /** The idempotency key belongs to a push with other metrics. */
+        /** The idempotency key was already used for a push with different metrics. */
         KEY_REUSED,
-        /** The client lacks a right. */
+        /** The client lacks a required permission. */
         DENIED
     }
 
     /**
-     * The command was refused. At most, the failure time and reason of one group have changed.
+     * The command was rejected. At most one group's failure time and reason have changed.
      *
-     * @param reason the mistake, beginning with the text of the Pushgateway, without a line feed at the end
-     * @param position position of the refused push in its command, from 0
+     * @param reason the error message, which starts with the Pushgateway's wording and has no trailing newline
+     * @param position the zero-based index of the rejected push within its command
      */
     record Rejected(Cause cause, String reason, int position) implements Outcome {
-        /** The text of the Pushgateway before the reason. Users search for it. */
+        /** The Pushgateway's prefix for rejection messages, which users search for. */
         public static final String WORDS = "pushed metrics are invalid or inconsistent with existing metrics";
 
         public static Outcome denied(String reason) {
             return new Rejected(Cause.DENIED, reason, 0);
         }
 
-        /** Returns the refusal of a command, also if it was {@link Stopped} after some steps; empty if it was not refused. */
+        /**
+         * Returns the rejection in an outcome, including the cause of a {@link Stopped} outcome, or empty if the
+         * command was not rejected.
+         */
         public static Optional<Rejected> in(Outcome outcome) {
             if (outcome instanceof Stopped stopped) {
                 return Optional.of(stopped.refusal);
@@ -63,23 +66,23 @@ public sealed interface Outcome {
             return outcome instanceof Rejected rejected ? Optional.of(rejected) : Optional.empty();
         }
 
-        /** Returns whether a command was refused because its client lacks a right. */
+        /** Returns whether a command was rejected because its client lacks a permission. */
         public static boolean isDenial(Outcome outcome) {
             return outcome instanceof Rejected rejected && rejected.cause == Cause.DENIED;
         }
     }
 
     /**
-     * Another number of groups matched than a deletion expected, and nothing was deleted.
+     * Nothing was deleted, because the number of matching groups differed from the expected count.
      *
-     * @param matching number of groups that match
+     * @param matching the actual number of matching groups
      */
     record UnexpectedCount(long matching) implements Outcome {}
 
     /**
      * The result of a {@link Command.Restore}.
      *
-     * @param reason why the first of the skipped groups was skipped; empty if there is none
+     * @param reason why the first skipped group was skipped, or empty if no group was skipped
      */
     record Restored(long groups, long skipped, String reason) implements Outcome {
         public static final Restored NOTHING = new Restored(0, 0, "");
@@ -92,8 +95,9 @@ public sealed interface Outcome {
     /**
      * The result of a {@link Command.ChangeSeries} or a {@link Command.RestoreSeries}.
      *
-     * @param deletion the id under which the trash has deleted series
-     * @param lost the number of deleted series for which the trash had no room, or of those that were not restored because of a newer push
+     * @param deletion the ID under which the trash stores the deleted series
+     * @param lost the number of deleted series that did not fit in the trash, or of series that were not restored
+     *     because of a newer push
      */
     record SeriesChanged(long deletion, long series, long lost) implements Outcome {
         public SeriesChanged plus(SeriesChanged later) {
@@ -102,31 +106,40 @@ public sealed interface Outcome {
     }
 
     /**
-     * Some points of a {@link Command.Export} were refused, or are in doubt.
+     * Some data points of a {@link Command.Export} were rejected, or caused warnings.
      *
-     * @param cause that of the first one
-     * @param forgotten the number of refused points whose sender may have been forgotten
+     * @param cause the cause of the first rejection
+     * @param forgotten the number of rejected points whose sender may have been evicted
      */
     record Exported(RefusedPoints refused, Cause cause, long forgotten, List<Warning> warnings) implements Outcome {}
 
-    /** The command had no effect, because its proposer has used other rules than the present ones. */
+    /** The command had no effect, because it was based on rules that are no longer current. */
     record Outdated() implements Outcome {}
 
-    /** A command with series was refused after some of its steps. Only {@code MultiEntryCommandRunner} returns it, so the log has no form of it. */
+    /**
+     * A multi-entry series command was rejected after it had partly taken effect. Only {@code MultiEntryCommandRunner}
+     * returns this outcome, so it has no serialized form.
+     */
     record Stopped(SeriesChanged soFar, Rejected refusal) implements Outcome {}
 
-    /** The batch was sent again so late that it is unknown whether it was applied before. It was not applied now. */
+    /**
+     * The batch was retried so late that it is unknown whether an earlier attempt was applied. The retry was not
+     * applied.
+     */
     record Forgotten() implements Outcome {}
 
-    /** The command had no effect, because its entry or the {@code Backlog} had no room for its work. Its node sends it again. */
+    /**
+     * The command had no effect, because its log entry's work budget was used up or the {@code Backlog} was full. The
+     * proposing node retries it.
+     */
     record Deferred() implements Outcome {}
 
     /**
-     * The command has begun, and needs further entries. {@code MultiEntryCommandRunner} appends them.
+     * The command has started, and needs further log entries, which {@code MultiEntryCommandRunner} appends.
      *
-     * @param id identifies the command in these
-     * @param keysDone number of its {@linkplain Command.InParts items} that it is done with, if it has any
-     * @param soFar the outcome for these items
+     * @param id the operation ID that the further entries refer to
+     * @param keysDone the number of {@linkplain Command.InParts items} processed, if the command has items
+     * @param soFar the outcome for the processed items
      */
     record Unfinished(long id, int keysDone, Outcome soFar) implements Outcome {
         /** Returns the effect of a command so far, whether it is finished or not. */

@@ -20,12 +20,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the command for a push. The node that received the push decides here everything that depends on the push alone, and
- * other nodes do not check it again. Grouping labels are set on each metric, {@code instance=""} is added if it is missing, and
- * labels and metrics are sorted. A push that contradicts itself becomes a {@link Command.RecordFailure}. The {@code PushService} then
- * hands the command to the {@code Batcher}.
+ * Builds the command for a push, which {@code PushService} then submits to the {@code Batcher}. The receiving node runs
+ * all checks that depend only on the push, and other nodes do not repeat them. Grouping labels are set on each metric,
+ * {@code instance=""} is added if missing, and labels and metrics are sorted. An internally inconsistent push becomes a
+ * {@link Command.RecordFailure}.
  *
- * <p>The checks and their texts are those of the consistency check in Pushgateway 1.11.
+ * <p>The checks and their messages match the consistency check of Pushgateway 1.11.
  */
 public final class PushCommands {
     private static final String SUMMARY_LABEL = "quantile";
@@ -38,7 +38,7 @@ public final class PushCommands {
     private RefusalMessageBuilder errors = new RefusalMessageBuilder();
     private final MetricFamily.Builder canonical = new MetricFamily.Builder();
 
-    /** The stored labels of a metric that was pushed without any. */
+    /** The labels to store for a metric that was pushed without labels. */
     private final List<Label> groupingLabels;
 
     private final boolean keyHasInstance;
@@ -53,11 +53,11 @@ public final class PushCommands {
     }
 
     /**
-     * Returns the command for a push.
+     * Validates a push, and builds the command that stores it or records its failure.
      *
-     * @param families parsed families with unique names
-     * @param source address of the client, {@code host:port}
-     * @throws LimitExceededException if the push exceeds a limit; nothing is recorded then
+     * @param families the parsed families, which must have unique names
+     * @param source the client's address as {@code host:port}
+     * @throws LimitExceededException if the push exceeds a limit, in which case no failure is recorded
      */
     public static Command command(
             GroupingKey key, List<PushedFamily> families, Command.Scope scope, PushRules rules, String source)
@@ -65,17 +65,17 @@ public final class PushCommands {
         return new PushCommands(key, scope, rules, source).command(families);
     }
 
-    /** Checks the labels of a group by the limits for pushes. */
+    /** Checks a grouping key against the label count and length limits for pushes. */
     public static void checkKey(GroupingKey key, PushRules rules) throws LimitExceededException {
         PushSizeCheck.check(key, List.of(), rules.push());
     }
 
-    /** Returns the checks for the points of an export, which are refused one by one. */
+    /** Creates a validator for OTLP data points, which are rejected individually. */
     static PushCommands forPoints(GroupingKey key, PushRules rules) {
         return new PushCommands(key, Command.Scope.NAMED_FAMILIES, rules, "");
     }
 
-    /** Returns the mistakes that were found since the previous call. */
+    /** Returns and clears the errors found since the previous call, as one message. */
     Optional<String> takeErrors() {
         if (errors.isEmpty()) {
             return Optional.empty();
@@ -85,7 +85,7 @@ public final class PushCommands {
         return Optional.of(text);
     }
 
-    /** Returns a metric with the labels that are stored, and checks them. */
+    /** Returns the metric with the grouping labels applied, and records any validation errors. */
     PushedMetric labelled(PushedFamily family, PushedMetric metric) {
         PushedMetric labelled = metric.withLabels(withGroupingLabels(metric.labels()));
         checkMetric(family, labelled);
@@ -158,8 +158,8 @@ public final class PushCommands {
     }
 
     /**
-     * Describes the first two metrics with these labels as they are in the body, where they may differ in labels that the group
-     * replaces.
+     * Formats the pushed labels of the first two metrics that would be stored with the given labels. As pushed, they
+     * may differ in labels that the grouping key overrides.
      */
     private String pushedTwice(PushedFamily family, List<Label> stored) {
         return family.metrics().stream()
@@ -171,7 +171,8 @@ public final class PushCommands {
     }
 
     /**
-     * Returns the labels of a pushed metric as they are stored: each grouping label replaces the first pushed label of its name.
+     * Returns the labels to store for a pushed metric. Each grouping label replaces the first pushed label with the
+     * same name.
      */
     private List<Label> withGroupingLabels(List<Label> pushed) {
         if (pushed.isEmpty()) {
@@ -210,7 +211,7 @@ public final class PushCommands {
             } else if (name.equals(SUMMARY_LABEL) && family.type() == MetricType.SUMMARY) {
                 error(family, labels, "must not have an explicit \"quantile\" label");
             } else if (name.equals(HISTOGRAM_LABEL) && family.type().hasBuckets()) {
-                // The Pushgateway accepts this, and each line of the scrape then has two labels "le".
+                // The Pushgateway accepts this, and then exposes two "le" labels on each line.
                 error(family, labels, "must not have an explicit \"le\" label");
             }
         }
@@ -227,7 +228,7 @@ public final class PushCommands {
     void checkNames(FamilyMetadata family, Function<String, @Nullable MetricType> types) {
         String name = family.name();
         for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types)) {
-            // Each collision is visible from both sides. It is reported from the side that the Pushgateway meets
+            // Each collision is found from both sides. Report it for the family that the Pushgateway would encounter
             // second.
             if (CodePointOrder.compare(other.name(), name) < 0) {
                 errors.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type()));

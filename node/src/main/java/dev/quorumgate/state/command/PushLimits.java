@@ -1,12 +1,13 @@
 package dev.quorumgate.state.command;
 
 /**
- * Limits for a single push. The node that receives the push checks them before the log, because nothing else depends on them.
+ * The size limits for a single push. They do not involve stored data, so the receiving node checks them before the push
+ * reaches the Raft log.
  *
- * @param series in one push
- * @param labels of a series, including grouping labels and {@code instance}
- * @param labelNameBytes in UTF-8
- * @param labelValueBytes in UTF-8
+ * @param series the maximum number of series in one push
+ * @param labels the maximum number of labels per series, including the grouping labels and {@code instance}
+ * @param labelNameBytes the maximum length of a label name, in UTF-8 bytes
+ * @param labelValueBytes the maximum length of a label value, in UTF-8 bytes
  */
 public record PushLimits(long series, long labels, long labelNameBytes, long labelValueBytes) {
     public static final PushLimits UNLIMITED =

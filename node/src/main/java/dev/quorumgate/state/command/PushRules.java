@@ -3,9 +3,9 @@ package dev.quorumgate.state.command;
 import dev.quorumgate.state.rules.StoreLimits;
 
 /**
- * The rules of a node for pushes, from its flags.
+ * The checks and limits that a node applies to pushes, as configured by its flags.
  *
- * @param checked whether to refuse pushes that contradict the metrics of the gateway or other groups
+ * @param checked true to reject pushes that conflict with other groups or with the gateway's own metrics
  */
 public record PushRules(boolean checked, PushLimits push, StoreLimits store) {
     public static final PushRules CHECKED = new PushRules(true, PushLimits.UNLIMITED, StoreLimits.UNLIMITED);

@@ -8,7 +8,7 @@ import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import java.util.List;
 
-/** Compares a push with {@link PushLimits} before any other work. */
+/** Checks a parsed push against the {@link PushLimits}, before any further processing. */
 final class PushSizeCheck {
     private static final int SHOWN_CHARACTERS_MAX = 60;
 
@@ -21,7 +21,7 @@ final class PushSizeCheck {
     }
 
     /**
-     * Checks a push.
+     * Checks the series count, label counts and label lengths of a push.
      *
      * @throws LimitExceededException if the push is too large; the message names the first limit that it exceeds
      */
@@ -79,7 +79,10 @@ final class PushSizeCheck {
         }
     }
 
-    /** Counts as {@link PushCommands} will store the labels: a grouping label replaces a pushed one of its name. */
+    /**
+     * Returns the number of labels that {@link PushCommands} will store for a metric. A grouping label replaces a
+     * pushed label with the same name.
+     */
     private int countWithGroupingLabels(List<Label> pushed) {
         int count = key.labels().size();
         boolean instance = key.has(GroupingKey.NO_INSTANCE.name());

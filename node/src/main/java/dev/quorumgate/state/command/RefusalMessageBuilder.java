@@ -6,19 +6,22 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Collects the reasons for one refusal into the text for the client. A push can have any number of mistakes: the text has the
- * first ones, and the number of the others.
+ * Builds the error message for a rejected push. A push can have any number of errors, so the message lists the first
+ * few and counts the rest.
  */
 public final class RefusalMessageBuilder {
     private static final int LISTED_MAX = 10;
 
-    /** Every node keeps each reply in memory for a while, and names and label values may be as long as a body. */
+    /**
+     * The message length is limited because every node keeps recent outcomes in memory, and a name or label value can
+     * be as long as a request body.
+     */
     private static final int LENGTH_MAX = 4000;
 
     private final List<String> listed = new ArrayList<>();
     private long count;
 
-    /** Adds a reason. Its text is created only if it is used. */
+    /** Adds an error. The supplier is called only if the message will list the error. */
     public void add(Supplier<String> reason) {
         if (count++ < LISTED_MAX) {
             listed.add(reason.get());
@@ -29,7 +32,10 @@ public final class RefusalMessageBuilder {
         return count == 0;
     }
 
-    /** Returns a single reason as it is, and several as a list in the format of the Pushgateway. A long text is cut. */
+    /**
+     * Returns the message: a single error by itself, or several as a list in the Pushgateway's format. Long errors are
+     * truncated.
+     */
     public String text() {
         if (count == 1) {
             return Utf16.cut(listed.get(0), LENGTH_MAX);

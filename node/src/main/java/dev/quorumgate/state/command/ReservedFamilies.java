@@ -9,14 +9,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Families that the Pushgateway exposes about itself. As there, a checked push can have them only with the same type. This is a
- * constant table and not the registry of the node, because the metrics of one node must not decide what is stored.
+ * The families that the Pushgateway exposes about itself. As in the Pushgateway, a checked push may use their names
+ * only with a compatible type. The table is constant instead of being read from the node's registry, because one node's
+ * metrics must not determine what is stored.
  *
- * <p>It does not include the {@code jvm_*} families. The Pushgateway has none, so batch jobs in Java push them with the types of
- * their client library. If such a family contradicts that of the node, the pushed one is exposed.
+ * <p>The {@code jvm_*} families are not reserved. The Pushgateway has none, so Java batch jobs push them with their
+ * client library's types. If a pushed {@code jvm_*} family conflicts with the node's, the pushed family is exposed.
  */
 public final class ReservedFamilies {
-    /** The prefix of names that no push can have, because they could hide the metrics of the gateway. */
+    /** The name prefix that pushes must not use, because they could hide the gateway's own metrics. */
     static final String PREFIX = "quorumgate_";
 
     /** The prefix of the gauges that pings set. */
@@ -36,12 +37,15 @@ public final class ReservedFamilies {
 
     private ReservedFamilies() {}
 
-    /** Returns whether the gateway adds this family to groups. A push drops it, so that a copy of a group can be pushed again. */
+    /**
+     * Returns whether the gateway itself adds the named family to groups. These families are dropped from pushes, so
+     * that a copy of a group can be pushed again.
+     */
     public static boolean isSetByGateway(String name) {
         return TimeFamilies.reserves(name) || name.startsWith(RUN_PREFIX);
     }
 
-    /** Returns whether a name begins with the prefix, even if only after escaping with underscores. */
+    /** Returns whether a name starts with the reserved prefix, either directly or after underscore escaping. */
     static boolean isPrefixed(String name) {
         int last = PREFIX.length() - 1;
         return name.regionMatches(0, PREFIX, 0, last) && name.length() > last && isShownAsUnderscore(name.charAt(last));
@@ -51,7 +55,7 @@ public final class ReservedFamilies {
         return !((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == ':');
     }
 
-    /** Returns the type of the gateway's own family with this name; null if it has none. */
+    /** Returns the type of the reserved family with this name, or null if the name is not reserved. */
     public static @Nullable MetricType typeOf(String name) {
         return TYPES.get(name);
     }

@@ -10,7 +10,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Renames what an export cannot have under its own name. As in Prometheus, the new name begins with {@code exported_}. */
+/**
+ * Renames OTLP metrics and attributes whose names are reserved. As in Prometheus, the new name starts with
+ * {@code exported_}.
+ */
 final class ReservedNameRewriter {
     private static final String PREFIX = "exported_";
 
@@ -20,7 +23,10 @@ final class ReservedNameRewriter {
         return new FamilyMetadata(PREFIX + metric.name(), metric.type(), metric.help(), metric.unit());
     }
 
-    /** A grouping label would replace the attribute of its name, and so merge different series. */
+    /**
+     * Renames the labels of a data point that are reserved or conflict with the grouping key. A grouping label would
+     * otherwise overwrite the attribute with the same name, and merge distinct series.
+     */
     static PushedMetric withFreeLabels(PushedMetric point, MetricType type, GroupingKey key) {
         if (point.labels().stream().noneMatch(label -> isTaken(label, type, key))) {
             return point;

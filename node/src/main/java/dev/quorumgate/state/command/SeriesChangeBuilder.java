@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Collects series of one group for a {@link Command.ChangeSeries}. For one thread, and for one use. */
+/** Collects series of one group into a {@link Command.ChangeSeries}. Single-use and not thread-safe. */
 public final class SeriesChangeBuilder {
-    /** A command can pause only between two items. */
+    /** The maximum number of series per command item. Items are small because a command can pause only between them. */
     private static final int ITEM_SERIES_MAX = 64;
 
     private static final int ITEM_BYTES_MAX = 8 << 10;
@@ -25,13 +25,13 @@ public final class SeriesChangeBuilder {
         this.key = key;
     }
 
-    /** Chooses a family with all series that it will have when the command is applied. */
+    /** Selects a whole family, including any series added before the command is applied. */
     public void addAll(MetricFamily family) {
         items.add(MetricFamily.empty(nameOf(family)));
         count += family.metricCount();
     }
 
-    /** Chooses the series that pass a test, which may read their labels. */
+    /** Selects the series that satisfy a predicate. The predicate may read the cursor's labels. */
     public void add(MetricFamily family, Predicate<MetricCursor> isChosen) {
         MetricFamily.Builder item = new MetricFamily.Builder();
         int inItem = 0;
@@ -50,7 +50,6 @@ public final class SeriesChangeBuilder {
         }
     }
 
-    /** Returns the number of chosen series. */
     public long count() {
         return count;
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The two gauges that the gateway keeps for each group. Names and HELP texts are those of the Pushgateway. Pushed families with
- * these names are always dropped.
+ * The {@code push_time_seconds} and {@code push_failure_time_seconds} gauges that the gateway maintains for each group.
+ * Their names and HELP texts match the Pushgateway's. Pushed families with these names are always dropped.
  */
 public final class TimeFamilies {
     public static final FamilyMetadata PUSH_TIME = new FamilyMetadata(
@@ -29,7 +29,7 @@ public final class TimeFamilies {
             Optional.of("Last Unix time when changing this group in the Pushgateway failed."),
             Optional.empty());
 
-    /** Number of these series for each group. */
+    /** The number of timestamp gauge series that each group exposes. */
     public static final long EACH = 2;
 
     private static final double NANOS_PER_SECOND = 1e9;
@@ -48,17 +48,19 @@ public final class TimeFamilies {
         return gauge(FAILURE_TIME, key, seconds(nanos));
     }
 
-    /** Returns a time as a gauge exposes it, which loses the last digits. */
+    /** Converts nanoseconds to the seconds that a gauge exposes, which loses some precision. */
     public static double seconds(long nanos) {
         return nanos / NANOS_PER_SECOND;
     }
 
-    /** Returns the sorted labels of the two series of a group. */
+    /** Returns the sorted labels of a group's timestamp gauges. */
     public static List<Label> labels(GroupingKey key) {
         return withInstance(key.labels());
     }
 
-    /** Returns sorted labels with an empty instance, unless they have one. */
+    /**
+     * Returns the sorted labels with {@code instance=""} inserted, unless they already have an {@code instance} label.
+     */
     static List<Label> withInstance(List<Label> sorted) {
         int instance = Collections.binarySearch(sorted, GroupingKey.NO_INSTANCE, Label.BY_NAME);
         if (instance >= 0) {
@@ -69,7 +71,7 @@ public final class TimeFamilies {
         return List.copyOf(labels);
     }
 
-    /** Returns a gauge with one series, which has the labels of the group. */
+    /** Creates a gauge family with a single series that has the group's labels. */
     public static MetricFamily gauge(FamilyMetadata metadata, GroupingKey key, double number) {
         // Metric.gauge (field 2) with Gauge.value (field 1, double).
         byte[] value = ByteBuffer.allocate(11)

@@ -3,11 +3,13 @@ package dev.quorumgate.state.command;
 import dev.quorumgate.metrics.model.MetricFamily;
 
 /**
- * The steps of {@code EntryWorkMeter} that a command may use in addition, because it is large itself. The numbers belong to the format of the log.
+ * The extra work units that {@code EntryWorkMeter} grants a command in proportion to its size. The values are part of
+ * the log format.
  *
- * @param perFurtherGroup for each group of a request but the first
- * @param rulesPerFurtherGroup the same, only for matching the rules, whose patterns the client cannot choose
- * @param perAddedByte for the values that are added to totals, which have to be decoded
+ * @param perFurtherGroup the units for each group of a request after the first
+ * @param rulesPerFurtherGroup the units for each group after the first that are reserved for matching rules, whose
+ *     patterns the client does not control
+ * @param perAddedByte the units per byte of aggregated values, which must be decoded
  */
 public record WorkAllowance(
         long perFurtherGroup,
@@ -18,7 +20,7 @@ public record WorkAllowance(
         long stepsMax) {
     public static final WorkAllowance OF_FORMAT_7 = new WorkAllowance(0, 0, 30, 0, 1, 800_000);
 
-    /** Only the limit on the size of a request bounds it. */
+    /** The allowance since log format 8, which is bounded only by the request size limit. */
     public static final WorkAllowance PROPORTIONAL = new WorkAllowance(2000, 10_000, 100, 50, 2, Integer.MAX_VALUE);
 
     private static final long STORED_BYTES_PER_STEP = 16;

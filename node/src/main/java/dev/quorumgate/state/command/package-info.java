@@ -1,6 +1,6 @@
 /**
- * The commands that log entries carry, and their outcomes. {@link dev.quorumgate.state.command.PushCommands} makes the
- * command for a push, on the node that receives it.
+ * The commands that log entries carry, and their outcomes. {@link dev.quorumgate.state.command.PushCommands} builds the
+ * command for a push on the receiving node.
  */
 @NullMarked
 package dev.quorumgate.state.command;
