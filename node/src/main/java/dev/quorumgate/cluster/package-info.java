@@ -1,4 +1,7 @@
-/** Members and replication. Higher-level packages write and read through {@code log}, and do not use Ratis. */
+/**
+ * Cluster membership and replication. Higher-level packages write and read through the {@code log} package, and do not
+ * use Ratis.
+ */
 @NullMarked
 package dev.quorumgate.cluster;
 

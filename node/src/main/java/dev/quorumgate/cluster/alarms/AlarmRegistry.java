@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The alarms that this node has raised about itself, or about another member if only others can detect the problem. Thread-safe.
+ * Holds the active alarms that this node has raised. An alarm concerns this node, or another member that cannot detect
+ * the problem itself. Thread-safe.
  */
 public final class AlarmRegistry {
     private static final Logger logger = LoggerFactory.getLogger(AlarmRegistry.class);
@@ -25,15 +26,17 @@ public final class AlarmRegistry {
     private volatile List<Alarm> raised = List.of();
 
     /**
-     * @param clock timestamps for alarms
-     * @param announce runs for each new alarm, and must not block
+     * Creates an empty registry.
+     *
+     * @param clock the source of alarm timestamps
+     * @param announce the callback for each new alarm, which must not block
      */
     public AlarmRegistry(Clock clock, Runnable announce) {
         this.announce = announce;
         this.clock = clock;
     }
 
-    /** All alarms, sorted by member and kind. */
+    /** Returns the active alarms, sorted by member and kind. */
     public List<Alarm> all() {
         return raised;
     }
@@ -42,7 +45,7 @@ public final class AlarmRegistry {
         return raised.stream().anyMatch(isOf(kind, member));
     }
 
-    /** Raises an alarm, or updates the text of an existing one. */
+    /** Raises an alarm, or updates its message if the alarm is already active. */
     public synchronized void raise(Alarm.Kind kind, String member, String detail) {
         Optional<Alarm> known = raised.stream().filter(isOf(kind, member)).findFirst();
         Alarm alarm = new Alarm(kind, member, known.map(Alarm::since).orElseGet(clock::instant), detail);
@@ -60,7 +63,7 @@ public final class AlarmRegistry {
         }
     }
 
-    /** Clears an alarm, if it exists. */
+    /** Clears the member's alarm of the given kind, if the alarm is active. */
     public synchronized void clear(Alarm.Kind kind, String member) {
         if (has(kind, member)) {
             raised = raised.stream().filter(isOf(kind, member).negate()).toList();

@@ -19,37 +19,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the free space on the disk of the data directory, several times a second if it is scarce, and acts before it is full. First it shortens
- * the log, then it raises {@link Alarm.Kind#NOSPACE}, and finally it stops the node cleanly. It does not stop the node while
- * pushes are refused anyway: little is written then, and another stopped node might cost the majority.
+ * Monitors the free disk space of the data directory, several times per second if space is low, and acts before the
+ * disk is full. As space runs out, the monitor compacts the Raft log, then raises {@link Alarm.Kind#NOSPACE}, and
+ * finally shuts the node down cleanly.
+ *
+ * <p>The node keeps running if the cluster already rejects pushes: little is written then, and stopping another node
+ * could cost the quorum.
  */
 public final class DiskSpaceMonitor implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(DiskSpaceMonitor.class);
 
     private static final long CHECK_MILLIS = 250;
 
-    /** The period while {@link #PLENTY_BYTES} are free beyond three reserves. */
+    /** The check interval while free space exceeds three times the disk reserve by {@link #PLENTY_BYTES}. */
     private static final long RELAXED_MILLIS = 1000;
 
     private static final long PLENTY_BYTES = 4L << 30;
     private static final String REMEDY = "free some space, use a larger disk, or set a smaller --storage.reserve";
 
     /**
-     * Enough time for the leader to learn about it and to refuse pushes, so that no node stops unnecessarily. A new leader
-     * needs three seconds to detect silent members.
+     * The number of consecutive critically low readings before shutdown. The delay lets the leader start rejecting
+     * pushes, so that no node stops unnecessarily. A new leader needs three seconds to detect unresponsive members.
      */
     private static final int CHECKS_AT_THE_FLOOR = 16;
 
     /**
-     * The number of low readings before the log is shortened: a program that fills a disk within a moment leaves no space
-     * for that.
+     * The number of low readings before the Raft log is compacted. A program that fills the disk very quickly would
+     * leave no space for the compaction.
      */
     private static final int CHECKS_WHEN_SHORT = 2;
 
-    /** The checks between two attempts to shorten the log: half a minute. */
+    /** The number of checks between attempts to compact the Raft log (30 seconds). */
     private static final int CHECKS_UNTIL_AGAIN = 120;
 
-    /** The number of good readings before the alarm is cleared, because space is rarely freed all at once. */
+    /**
+     * The number of readings with enough free space before the alarm is cleared, because space is rarely freed all at
+     * once.
+     */
     private static final int CHECKS_WITH_ROOM = 4;
 
     private final Supplier<Room> room;
@@ -64,24 +70,23 @@ public final class DiskSpaceMonitor implements Closeable {
     private int looksWithRoom;
     private boolean isStopping;
 
-    /** Whether the latest check failed. */
     private boolean isBlind;
 
-    /** The space on the disk of a directory. */
+    /** A directory and the space on its disk. */
     record Room(Path directory, NodeReport.Disk disk) {}
 
-    /** The node that owns the disk. The thread of the watch calls it. */
+    /** The node operations that the disk space monitor needs. Called on the monitor thread. */
     public interface Owner {
-        /** Makes the log as short as possible, soon. */
+        /** Starts compacting the Raft log as far as possible. */
         void shortenLog();
 
-        /** Whether pushes are currently stored, as far as this node knows. */
+        /** Returns whether the cluster currently accepts pushes, as far as this node knows. */
         boolean takesPushes();
 
-        /** Stops the node cleanly. */
+        /** Shuts the node down cleanly. */
         void stop(String reason);
 
-        /** Ends the node immediately, because it must not acknowledge data that a restart would not find. */
+        /** Terminates the node immediately, so that it acknowledges no data that would be missing after a restart. */
         void end(String reason);
     }
 
@@ -94,9 +99,9 @@ public final class DiskSpaceMonitor implements Closeable {
     }
 
     /**
-     * Starts the watch.
+     * Starts monitoring the free disk space of the data directory.
      *
-     * @param self name of this node
+     * @param self the name of this node
      * @throws IOException if the free space cannot be read
      */
     public static DiskSpaceMonitor start(String self, Path storage, long reserveBytes, AlarmRegistry board, Owner owner)
@@ -109,9 +114,9 @@ public final class DiskSpaceMonitor implements Closeable {
     }
 
     /**
-     * Checks that there is enough space to start.
+     * Checks that the disk has enough free space for the node to start.
      *
-     * @throws IOException if there is not; the message says what to do
+     * @throws IOException if too little space is free; the message includes the remedy
      */
     public static void requireRoom(Path storage, long reserveBytes) throws IOException {
         Room room = tightest(disks(storage), reserveBytes);
@@ -120,12 +125,12 @@ public final class DiskSpaceMonitor implements Closeable {
         }
     }
 
-    /** Whether the reserve is free. Any thread may call it. */
+    /** Returns whether at least {@code --storage.reserve} bytes are free. Thread-safe. */
     public boolean hasRoom() {
         return !hasLessThan(1, 1, room.get().disk);
     }
 
-    /** The result of the latest check. */
+    /** Returns the disk space measured by the latest check. */
     public NodeReport.Disk latest() {
         return latest.disk;
     }
@@ -135,7 +140,9 @@ public final class DiskSpaceMonitor implements Closeable {
         thread.close();
     }
 
-    /** Only the thread of the watch uses these fields. */
+    /**
+     * Reads the free space and acts on it. Not thread-safe: after startup, only the monitor thread calls this method.
+     */
     void check() {
         Room now;
         try {
@@ -150,7 +157,7 @@ public final class DiskSpaceMonitor implements Closeable {
                 owner.end("the data directory '" + latest.directory + "' was deleted while this node was running");
             }
             isBlind = true;
-            return; // the users of the disk will detect it
+            return; // components that use the disk will detect the failure
         }
         latest = now;
         shortenLog(now);
@@ -158,7 +165,10 @@ public final class DiskSpaceMonitor implements Closeable {
         watchFloor(now);
     }
 
-    /** The time until the next check. Most nodes have plenty of space, and should be idle without requests. */
+    /**
+     * Returns the delay until the next check. The delay is longer with ample free space, so that a node without
+     * requests stays idle.
+     */
     long periodMillis() {
         boolean hasPlenty = latest.disk.freeBytes() - 3 * latest.disk.reserveBytes() >= PLENTY_BYTES;
         return hasPlenty && !isBlind && !board.has(Alarm.Kind.NOSPACE, self) ? RELAXED_MILLIS : CHECK_MILLIS;
@@ -167,7 +177,7 @@ public final class DiskSpaceMonitor implements Closeable {
     private void shortenLog(Room room) {
         NodeReport.Disk now = room.disk;
         if (hasLessThan(1, 2, now)) {
-            return; // it needs some space for a moment
+            return; // compaction temporarily needs extra space
         }
         if (hasLessThan(2, 1, now)) {
             looksShort++;
@@ -208,17 +218,17 @@ public final class DiskSpaceMonitor implements Closeable {
         }
     }
 
-    /** The limit below which a writing node could soon not even stop cleanly. */
+    /** Returns whether so little space is free that further writes could soon prevent even a clean shutdown. */
     private static boolean isAtTheFloor(NodeReport.Disk disk) {
         return hasLessThan(1, 4, disk);
     }
 
-    /** Whether less than {@code parts / of} of the reserve is free. */
+    /** Returns whether the free space is below the given fraction of the disk reserve. */
     private static boolean hasLessThan(int parts, int of, NodeReport.Disk disk) {
         return disk.freeBytes() * of < disk.reserveBytes() * parts;
     }
 
-    /** The disk of the data directory, and that of the log if it is separate. */
+    /** Returns the file store of the data directory, and that of the Raft log if the log is on a separate disk. */
     private static Map<Path, FileStore> disks(Path storage) throws IOException {
         Map<Path, FileStore> disks = new TreeMap<>(Map.of(storage, Files.getFileStore(storage)));
         Path log = DataLayout.raft(storage);

@@ -8,12 +8,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Checks every second how long the disk needs to confirm a write of the log, and raises {@link Alarm.Kind#SLOW_DISK}. */
+/**
+ * Checks the fsync latency of the Raft log once per second, and raises {@link Alarm.Kind#SLOW_DISK} if the median is
+ * too high.
+ */
 public final class FsyncMonitor implements Closeable {
     private static final long CHECK_MILLIS = 1000;
     private static final Duration SLOW = Duration.ofMillis(100);
     private static final Duration FINE = SLOW.dividedBy(2);
-    /** The minimum number of writes for a meaningful median. */
+    /** The minimum number of fsync calls for a meaningful median latency. */
     private static final int SYNCS_MIN = 20;
 
     private final Supplier<Optional<ReplicationStatistics>> statistics;
@@ -21,14 +24,12 @@ public final class FsyncMonitor implements Closeable {
     private final AlarmRegistry board;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("sync-watch");
 
-    /** Created by {@link #start}. */
     FsyncMonitor(Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry board) {
         this.statistics = statistics;
         this.self = self;
         this.board = board;
     }
 
-    /** Starts the watch. */
     public static FsyncMonitor start(
             Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry board) {
         FsyncMonitor watch = new FsyncMonitor(statistics, self, board);
@@ -41,7 +42,7 @@ public final class FsyncMonitor implements Closeable {
         thread.close();
     }
 
-    /** Whether the disk is currently fast enough. Any thread may call it. */
+    /** Returns whether the median fsync latency is below the alarm threshold. Thread-safe. */
     public boolean isFine() {
         return median().compareTo(SLOW) < 0;
     }

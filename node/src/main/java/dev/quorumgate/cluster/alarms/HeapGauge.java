@@ -10,7 +10,7 @@ import javax.management.Notification;
 import javax.management.NotificationEmitter;
 import javax.management.openmbean.CompositeData;
 
-/** The part of the heap that was in use after the latest garbage collection. That may include garbage. Thread-safe. */
+/** Tracks the heap usage after the latest garbage collection, which may still include garbage. Thread-safe. */
 final class HeapGauge {
     private static final HeapGauge OF_THIS_PROCESS = started();
 
@@ -33,22 +33,23 @@ final class HeapGauge {
         return gauge;
     }
 
-    /** The gauge for the heap of this process. */
     static HeapGauge ofThisProcess() {
         return OF_THIS_PROCESS;
     }
 
-    /** The maximum size of the heap. */
     long maxBytes() {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /** The used size after the latest collection; 0 before the first one. */
+    /** Returns the heap usage after the latest garbage collection, or 0 before the first collection. */
     long usedBytes() {
         return usedBytes;
     }
 
-    /** Runs a full collection. Its notification may come too late for the next check. */
+    /**
+     * Runs a full GC and reads the heap usage directly, because the GC notification may arrive too late for the next
+     * check.
+     */
     void collect() {
         System.gc();
         usedBytes = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();

@@ -8,99 +8,119 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Checks the heap, several times a second if it is scarce, and raises {@link Alarm.Kind#NOMEMORY} before this node would run out of memory
- * because of too many groups. All members hold all groups in memory.
+ * Monitors the heap, several times per second if it is nearly full, and raises {@link Alarm.Kind#NOMEMORY} before too
+ * many groups exhaust it. Every member holds all groups in memory.
  *
- * <p>An ordinary garbage collection leaves old garbage, and requests need much memory for a moment. So there are two full
- * collections of a nearly full heap before the alarm is raised, and further ones while it lasts. Full collections stop the
- * process, so they are rare unless the store grows or the heap is about to overflow.
+ * <p>An ordinary GC leaves old garbage, and requests briefly need much memory. The monitor therefore runs two full GCs
+ * before it raises the alarm, and more while the alarm is active. Full GCs pause the process, so they are rare unless
+ * the store is growing or the heap is almost exhausted.
  *
- * <p>Reads must not cause the alarm. So they give way before the second collection, and what they still hold does not count. The replicated
- * tables give way next: the watch reports that the heap is {@linkplain Contents#setTight tight}, and gives the leader some seconds to shrink them.
+ * <p>Reads must not cause the alarm. They release memory before the second GC, and what they still retain is not
+ * counted. Next, the monitor reports {@linkplain Contents#setTight memory pressure}, and gives the leader a few seconds
+ * to shrink the replicated tables: the trash, OTLP senders and idempotency keys.
  *
- * <p>A node that catches up may hold groups which the cluster has deleted since. Its alarm would refuse pushes on all members. So the second
- * collection counts only when the node has caught up, or when the heap is about to overflow.
+ * <p>A node that is catching up may hold groups that the cluster has since deleted, and its alarm would make all
+ * members reject pushes. The second GC therefore counts only once the node has caught up, or if the heap is almost
+ * exhausted.
  */
 public final class HeapMonitor implements Closeable {
     private static final long CHECK_MILLIS = 250;
 
-    /** The period while the heap is at least {@link #PLENTY_BYTES} below the alarm threshold. */
+    /** The check interval while heap usage is at least {@link #PLENTY_BYTES} below the alarm threshold. */
     private static final long RELAXED_MILLIS = 1000;
 
-    /** The period between the collections before an alarm, during which pushes go on. */
+    /** The check interval between the full GCs that precede an alarm. It is short because pushes are still accepted. */
     private static final long URGENT_MILLIS = 50;
 
     private static final long PLENTY_BYTES = 256L << 20;
-    /** The rest of the heap is for requests, and for log entries that are being replicated. */
+    /** The heap usage that raises the alarm. The remainder is for requests and for log entries being replicated. */
     private static final double FULL = 0.8;
 
     private static final double ROOMY = 0.75;
 
-    /** The tables may grow again below this. It leaves room for all that they have given up. */
+    /**
+     * The heap usage below which the replicated tables may grow again. It leaves headroom for all the memory that they
+     * released.
+     */
     private static final double LOOSE = 0.6;
 
     private static final double NEARLY_OVERFLOWING = 0.9;
 
-    /** The store grows if it has this many times the size that it had at the last full collection. */
+    /** The factor by which the store must exceed its size at the last full GC to count as growing. */
     private static final double GROWN = 1.01;
 
-    /** The usual number of checks between two full collections: half a minute. */
+    /** The default number of checks between full GCs (30 seconds). */
     private static final int CALM = 120;
 
-    /** The number of checks if the heap is about to overflow, and right after the alarm was raised: a second. */
+    /**
+     * The number of checks between full GCs if the heap is almost exhausted or the alarm was just raised (one second).
+     */
     private static final int HURRY = 4;
 
-    /** The maximum number of checks between two full collections during an alarm: a minute. The pause doubles each time. */
+    /**
+     * The maximum number of checks between full GCs during an alarm (one minute). The interval doubles after each GC.
+     */
     private static final int PAUSE_MAX = 240;
 
-    /** How long the tables may take to shrink. */
+    /** The maximum time that the alarm is delayed while the replicated tables shrink. */
     private static final long SHRINKING_MILLIS_MAX = 5000;
 
     /**
-     * How far the watch has escalated towards the alarm. The alarm itself is not a phase: {@code alarm clear} can end it, so only the board knows
-     * whether it is raised.
+     * The escalation steps that precede the memory alarm. The alarm itself is not a phase: {@code alarm clear} can end
+     * it, so only the {@link AlarmRegistry} knows whether it is active.
      */
     private enum Phase {
         /** The heap is not full, or may be full of garbage. */
         NORMAL,
-        /** The garbage is gone, but reads or groups that the cluster has deleted may still fill the heap. */
+        /** One full GC has run, but reads or already deleted groups may still fill the heap. */
         COLLECTED_ONCE,
-        /** Reads have given way, so only smaller tables can still avert the alarm. */
+        /** Reads have released their memory, so only shrinking the replicated tables can still avert the alarm. */
         COLLECTED_TWICE,
-        /** The leader has time to shrink the tables. Only a further collection shows what that has freed. */
+        /**
+         * The monitor is waiting for the leader to shrink the replicated tables. Only another GC shows how much was
+         * freed.
+         */
         SHRINKING_TABLES
     }
 
-    /** What the node stores. */
+    /** Provides size estimates for the data on the heap, and receives the memory pressure signal. */
     public interface Contents {
-        /** Returns the size of the groups. It is only asked for when the heap is nearly full. */
+        /**
+         * Returns the estimated size of all groups. The monitor calls this method only when the heap is nearly full.
+         */
         long storeBytes();
 
-        /** Returns the memory of connections and pushes. */
+        /** Returns the memory used by connections and in-flight pushes. */
         long requestBytes();
 
-        /** Returns whether the tables are larger than they may be in a tight heap. */
+        /** Returns whether the replicated tables exceed the reduced quota that applies under memory pressure. */
         boolean tablesCanShrink();
 
-        /** Sets whether the replicated tables should shrink. */
+        /** Sets whether the heap is under memory pressure, in which case the replicated tables should shrink. */
         void setTight(boolean isTight);
 
-        /** Says what holds the heap. */
+        /** Returns a human-readable summary of the largest heap consumers. */
         String describe();
 
-        /** Returns whether deleting groups would free much. */
+        /** Returns whether deleting groups would free a significant part of the heap. */
         boolean groupsMatter();
     }
 
-    /** The reads of this node, which use memory beyond the groups. */
+    /** Controls this node's read path, whose caches and responses use memory in addition to the groups. */
     public interface Reads {
         /** Lets caches grow by at most this number of bytes. */
         void limitGrowth(long room);
 
-        /** Frees what it can. After the next collection, the result supplies the number of bytes that reads still held. */
+        /**
+         * Releases as much read memory as possible. After the next GC, the returned supplier gives the number of bytes
+         * that reads still retained.
+         */
         LongSupplier giveWay();
 
-        /** Completes when this node has applied all entries that are committed now. Fails after a timeout, or without a quorum. */
+        /**
+         * Returns a future that completes when this node has applied all currently committed entries. The future fails
+         * after a timeout, or without a quorum.
+         */
         CompletableFuture<Void> catchUp();
     }
 
@@ -108,10 +128,8 @@ public final class HeapMonitor implements Closeable {
     private final Contents contents;
     private final long maxBytes;
 
-    /** The alarm is raised at this size. */
     private final long fullBytes;
 
-    /** The alarm is cleared below this size. */
     private final long roomyBytes;
 
     private final Runnable collect;
@@ -127,20 +145,22 @@ public final class HeapMonitor implements Closeable {
     private long sizeAtCollection;
     private long lastUsed = -1;
 
-    /** The heap recovered in {@link Phase#SHRINKING_TABLES}, so the next escalation continues that phase. */
+    /**
+     * True if the heap recovered during {@link Phase#SHRINKING_TABLES}, so that the next escalation resumes that phase.
+     */
     private boolean isShrinkingSuspended;
 
-    /** What reads held at the collection after the previous check. */
+    /** The bytes that reads retained during the full GC of the previous check. */
     private long heldByReads;
 
-    /** Begins with the first collection. */
+    /** Completes when this node has caught up with the Raft log. Replaced at the first full GC of each escalation. */
     private CompletableFuture<Void> caughtUp = new CompletableFuture<>();
 
     /**
-     * Created by {@link #start}.
+     * Creates a monitor without scheduling its checks.
      *
-     * @param usedBytes size in use after the latest garbage collection
-     * @param collect runs a full collection
+     * @param usedBytes supplies the heap usage after the latest GC
+     * @param collect runs a full GC
      */
     HeapMonitor(
             LongSupplier usedBytes,
@@ -161,7 +181,7 @@ public final class HeapMonitor implements Closeable {
         this.board = board;
     }
 
-    /** Starts to watch the heap of this process. */
+    /** Starts monitoring the heap of this process. */
     public static HeapMonitor start(Contents contents, Reads reads, String self, AlarmRegistry board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
         HeapMonitor watch =
@@ -170,7 +190,7 @@ public final class HeapMonitor implements Closeable {
         return watch;
     }
 
-    /** Whether there is currently enough memory. Any thread may call it. */
+    /** Returns whether heap usage is below the alarm threshold. Thread-safe. */
     public boolean hasRoom() {
         return usedBytes.getAsLong() < fullBytes;
     }
@@ -180,7 +200,7 @@ public final class HeapMonitor implements Closeable {
         thread.close();
     }
 
-    /** The time until the next check. */
+    /** Returns the delay until the next heap check. */
     long periodMillis() {
         if (phase != Phase.NORMAL && hasGrown) {
             return URGENT_MILLIS;
@@ -213,7 +233,7 @@ public final class HeapMonitor implements Closeable {
     /** Returns the bytes that count towards the alarm, and offers free memory to the caches. */
     private long measure() {
         long measured = usedBytes.getAsLong();
-        if (measured != lastUsed) { // the same room must not be offered twice
+        if (measured != lastUsed) { // never offer the same headroom twice
             reads.limitGrowth(Math.max(0, roomyBytes - measured));
             lastUsed = measured;
         }
@@ -221,7 +241,7 @@ public final class HeapMonitor implements Closeable {
         heldByReads = 0;
         // Requests may have arrived after the measurement, so they can delay an alarm, but not clear one.
         if (used < NEARLY_OVERFLOWING * maxBytes && !board.has(Alarm.Kind.NOMEMORY, self)) {
-            used -= contents.requestBytes(); // a burst ends by itself, and sooner if its pushes are stored
+            used -= contents.requestBytes(); // bursts are temporary, and end sooner if pushes are stored
         }
         return used;
     }
@@ -250,7 +270,7 @@ public final class HeapMonitor implements Closeable {
     private void collectBeforeOverflow(long used) {
         hasGrown |= storeHasGrown();
         if (!isCollectionDue(used)) {
-            return; // constant collections would keep the node from catching up
+            return; // constant GCs would keep the node from catching up
         }
         collectWithoutReads();
         if (usedBytes.getAsLong() - heldByReads >= NEARLY_OVERFLOWING * maxBytes) {
@@ -290,7 +310,9 @@ public final class HeapMonitor implements Closeable {
         }
     }
 
-    /** Asks for smaller tables, and returns whether it is worth waiting another period for them. */
+    /**
+     * Signals memory pressure, and returns whether to wait another check interval for the replicated tables to shrink.
+     */
     private boolean giveTablesTime(long used) {
         contents.setTight(true);
         boolean hasTime = shrinkingMillis < SHRINKING_MILLIS_MAX && used < NEARLY_OVERFLOWING * maxBytes;
@@ -309,7 +331,7 @@ public final class HeapMonitor implements Closeable {
             collectWithoutReads();
             long left = usedBytes.getAsLong() - heldByReads;
             if (left >= roomyBytes) {
-                raise(left); // with the new figure, which shows an operator how much more to delete
+                raise(left); // the updated figure shows an operator how much more to delete
             }
         }
     }

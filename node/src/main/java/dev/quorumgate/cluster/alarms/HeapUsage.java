@@ -13,7 +13,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Reports what holds the heap, by the estimates that the parts of the {@link HeapBudgets} keep. Thread-safe. */
+/**
+ * Reports heap usage by component, from the size estimate that each component in {@link HeapBudgets} maintains.
+ * Thread-safe.
+ */
 public final class HeapUsage implements HeapMonitor.Contents {
     private static final int NAMED_MAX = 4;
 
@@ -25,21 +28,25 @@ public final class HeapUsage implements HeapMonitor.Contents {
     private volatile boolean isTight;
 
     /**
-     * The memory of one part.
+     * The heap usage and budget of one component.
      *
-     * @param label its name as the value of a label
-     * @param words its name in a sentence
+     * @param label the component's name as a metric label value
+     * @param words the component's human-readable name
      */
     public record Holder(String label, String words, LongSupplier usedBytes, long shareBytes) {}
 
-    /** @param senderBytes the value of {@code --otlp.sender-memory} */
+    /**
+     * Creates an instance with no registered components.
+     *
+     * @param senderBytes the value of {@code --otlp.sender-memory}
+     */
     public HeapUsage(HeapBudgets plan, long senderBytes) {
         this.tightQuota = plan.tables(senderBytes, true);
         this.plan = plan;
         this.quota = () -> plan.tables(senderBytes, false);
     }
 
-    /** Returns what the leader needs to know of this heap to choose a {@link TableQuota}. */
+    /** Returns the heap size and memory pressure, from which the leader chooses a {@link TableQuota}. */
     public NodeReport.Heap report() {
         return new NodeReport.Heap(plan, isTight);
     }
@@ -48,7 +55,7 @@ public final class HeapUsage implements HeapMonitor.Contents {
         parts.put(part, usedBytes);
     }
 
-    /** Adds the groups and the replicated tables. */
+    /** Registers the groups and the replicated tables (trash, OTLP senders and idempotency keys) as heap consumers. */
     public void addState(Supplier<StateView> views) {
         latest = views;
         add(HeapBudgets.Part.TRASH, () -> views.get().history().trash().bytes());
@@ -56,7 +63,9 @@ public final class HeapUsage implements HeapMonitor.Contents {
         add(HeapBudgets.Part.KEYS, () -> views.get().history().usedQuota().keys() * HeapBudgets.KEY_BYTES);
     }
 
-    /** Adds a limit for the shares of the replicated tables, which other members and flags may lower. */
+    /**
+     * Adds an upper bound on the reported budgets of the replicated tables, which other members and flags may lower.
+     */
     public synchronized void limitTables(Supplier<TableQuota> limit) {
         Supplier<TableQuota> before = quota;
         quota = () -> before.get().min(limit.get());
@@ -71,7 +80,10 @@ public final class HeapUsage implements HeapMonitor.Contents {
         };
     }
 
-    /** Returns the groups, and then the other parts. To measure the groups visits each of them. */
+    /**
+     * Returns the heap usage of the groups, followed by that of the other components. Measuring the groups iterates
+     * over all of them.
+     */
     public List<Holder> holders() {
         List<Holder> holders = new ArrayList<>();
         holders.add(new Holder("groups", "groups", this::storeBytes, plan.groupBytes()));
@@ -79,7 +91,7 @@ public final class HeapUsage implements HeapMonitor.Contents {
         return holders;
     }
 
-    /** Names the largest parts, as in "groups 30 MiB, the node itself 14 MiB". */
+    /** Lists the largest heap consumers, as in "groups 30 MiB, the node itself 14 MiB". */
     @Override
     public String describe() {
         List<Holder> holders = holders();
@@ -98,7 +110,10 @@ public final class HeapUsage implements HeapMonitor.Contents {
         return StoreSizeEstimator.of(latest.get());
     }
 
-    /** Parsers reserve for the worst case, which would hide a full heap from one client that sends large pushes. */
+    /**
+     * Returns the memory used by requests, excluding parsers. Parsers reserve for the worst case, so one client that
+     * sends large pushes could otherwise mask a full heap.
+     */
     @Override
     public long requestBytes() {
         return parts.entrySet().stream()

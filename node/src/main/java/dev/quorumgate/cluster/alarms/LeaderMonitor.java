@@ -14,7 +14,8 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * Raises an alarm if this node has no leader, or leads next to another leader, for much longer than an election takes. Thread-safe.
+ * Raises an alarm if this node has no leader, or is one of two leaders, for much longer than an election takes.
+ * Thread-safe.
  */
 public final class LeaderMonitor {
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
@@ -39,7 +40,11 @@ public final class LeaderMonitor {
         TWO_LEADERS
     }
 
-    /** @param nanos a monotonic clock */
+    /**
+     * Creates the monitor.
+     *
+     * @param nanos a monotonic clock, in nanoseconds
+     */
     public LeaderMonitor(NodeId self, AlarmRegistry board, Duration electionTimeout, LongSupplier nanos) {
         this.self = self;
         this.board = board;
@@ -47,20 +52,23 @@ public final class LeaderMonitor {
         this.nanos = nanos;
     }
 
-    /** Records a request of another member that leads. A node that has lost the list of members asks nobody itself. */
+    /**
+     * Records a request from another member that acts as leader. A node that has lost its member list polls no members,
+     * so it cannot detect a second leader otherwise.
+     */
     public synchronized void heardAnotherLeader() {
         otherLeaderNanos = OptionalLong.of(nanos.getAsLong());
     }
 
     /**
-     * Why this node is not healthy; empty if it is. A node that only lacks a majority is healthy: the fault is with the
-     * missing members, and an orchestrator must not restart the remaining ones.
+     * Returns why this node is unhealthy, or empty if it is healthy. A node that only lacks a quorum is healthy: the
+     * missing members are at fault, and an orchestrator must not restart the remaining nodes.
      */
     public Optional<String> unhealthyBecause() {
         return unhealthyBecause;
     }
 
-    /** Raises or clears the alarms. Call it at least once a second. */
+    /** Raises or clears the leader alarms. Must be called at least once per second. */
     public synchronized void check(LocalState local, List<MemberStatus> others) {
         long now = nanos.getAsLong();
         State current = state(local, others, now);

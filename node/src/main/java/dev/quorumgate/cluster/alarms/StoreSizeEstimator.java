@@ -3,16 +3,16 @@ package dev.quorumgate.cluster.alarms;
 import dev.quorumgate.state.view.StateView;
 
 /**
- * Estimates the memory of the groups, well enough to notice that they grow. The number of series alone does not show that, because a single
- * histogram may be as large as ten thousand other series.
+ * Estimates the heap usage of all groups, accurately enough to detect growth. The series count alone is insufficient,
+ * because one histogram may be as large as ten thousand other series.
  */
 final class StoreSizeEstimator {
-    /** The weight of a series, beyond its bytes. It stands for the objects of families and groups. */
+    /** The overhead per series beyond its encoded size, which accounts for the family and group objects. */
     private static final int SERIES_BYTES = 50;
 
     private StoreSizeEstimator() {}
 
-    /** Returns the size in bytes. It visits each group. */
+    /** Returns the estimated size of all groups in the state view. Iterates over every group. */
     static long of(StateView view) {
         long[] bytes = {SERIES_BYTES * view.seriesCount()};
         view.byKey()

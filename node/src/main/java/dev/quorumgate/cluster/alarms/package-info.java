@@ -1,7 +1,7 @@
 /**
- * The alarms of this node, and the watches that detect their causes. This package uses neither Raft nor a transport.
- * Start at {@link dev.quorumgate.cluster.alarms.AlarmRegistry}; {@code docs/internals/alarms.md} lists which watch raises
- * which alarm.
+ * This node's alarms, and the monitors that detect their causes. This package uses neither Raft nor a transport. Start
+ * at {@link dev.quorumgate.cluster.alarms.AlarmRegistry}; {@code docs/internals/alarms.md} lists when each alarm is
+ * raised.
  */
 @NullMarked
 package dev.quorumgate.cluster.alarms;

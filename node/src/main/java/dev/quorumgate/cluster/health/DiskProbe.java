@@ -12,13 +12,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Opens, writes and syncs a small file beside the log once a second. So a node notices a bad disk or a lack of file descriptors before the next
- * push, and notices the recovery although it writes no log. One thread calls it, and another one waits for the disk.
+ * Opens, writes and syncs a small file next to the Raft log once per second. The node thereby detects a failing disk or
+ * a lack of file descriptors before the next push, and detects recovery without writing to the log. Must be called from
+ * a single thread; the I/O runs on a background thread.
  */
 final class DiskProbe implements Closeable {
     private static final String FILE = "disk-probe";
 
-    /** A full disk has its own alarm and its own rules. */
+    /** The free space below which write failures are ignored, because a full disk has a separate alarm and policy. */
     private static final long FULL_BYTES = 4 << 20;
 
     private final SingleThreadExecutor thread = new SingleThreadExecutor("disk-probe");
@@ -29,7 +30,10 @@ final class DiskProbe implements Closeable {
     private long ticksOfThisWrite;
     private long ticksOfLastWrite;
 
-    /** Returns the time of the last write, or that of the current one if it is longer already. */
+    /**
+     * Starts a probe write if one is due. Returns the duration of the last write, or of the current write if that is
+     * already longer.
+     */
     Duration tick(Path directory) {
         ticksSinceStart++;
         if (isWriting) {
@@ -46,12 +50,15 @@ final class DiskProbe implements Closeable {
         return Duration.ofMillis(Math.max(ticksOfLastWrite, ticksOfThisWrite) * TickClock.MILLIS);
     }
 
-    /** The time of a write. It rises at once and falls gradually, so one fast write does not make an erratic disk look fast. */
+    /**
+     * Returns the smoothed write latency. The value rises immediately and falls gradually, so that one fast write does
+     * not make an erratic disk look fast.
+     */
     Duration latency() {
         return Duration.ofNanos(latencyNanos);
     }
 
-    /** Returns why the last write has failed. */
+    /** Returns why the last probe write failed, or empty if it succeeded or the disk is full. */
     Optional<String> failure() {
         return failure;
     }

@@ -9,13 +9,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Decides whether an election is better than an impaired leader. Keeping a leader needs no fsync, but electing one needs several. */
+/**
+ * Decides whether an impaired leader should give up leadership. With slow disks, an election can be worse: keeping a
+ * leader needs no fsync, but electing a leader needs several.
+ */
 record FailoverPolicy(Duration electionTimeout, Duration pushTimeout) {
     /**
-     * A push waits for the fsync in progress and for its own, and under load for that of an earlier batch too. A leader that still commits
-     * yields only to a quick election.
+     * Returns whether an election is preferable to keeping this leader. A push waits for up to three fsyncs: the fsync
+     * in progress, its own, and under load that of an earlier batch. A leader that still commits in time steps down
+     * only if the election would be fast.
      *
-     * @param isBroken whether the leader has another fault than a slow disk
+     * @param isBroken true if the leader has a fault other than a slow disk
      */
     boolean isWorthIt(Duration sync, boolean isBroken, List<MemberStatus> others, int voters) {
         if (isBroken || timesOut(sync)) {
@@ -30,8 +34,8 @@ record FailoverPolicy(Duration electionTimeout, Duration pushTimeout) {
     }
 
     /**
-     * The fsync latency of the slowest voter that this node needs for a quorum. It cannot rely on the leader, whose failure
-     * causes the election, or on a member that is impaired or silent.
+     * Returns the fsync latency of the slowest voter that this node needs to win an election. Where possible, the
+     * quorum excludes the leader, whose failure causes the election, and impaired or unresponsive members.
      */
     static Duration quorumSyncLatency(List<MemberStatus> others, int voters) {
         int needed = QuorumSafety.majorityOf(voters) - 1;

@@ -11,19 +11,28 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A node steps aside while it is impaired and the other voters are a healthy majority. For one thread. */
+/**
+ * Decides when this node fences itself, which the manual calls stepping aside. A node is fenced while it is impaired
+ * and the other voters form a healthy quorum. Not thread-safe.
+ */
 final class FencingPolicy {
-    /** In this time, members with the same trouble notice it too, and report it. */
+    /** The delay before self-fencing, during which members with the same problem also detect and report it. */
     private static final int GRACE_TICKS = 10;
 
     private static final int RECOVERY_TICKS = 3 * TickClock.PER_SECOND;
 
-    /** Hiccups are reported once they have taken more than a fifth of the time for a while. */
+    /**
+     * The score added by a failed health check; a passed check subtracts 1. Intermittent faults are thus reported once
+     * they have taken more than a fifth of the time for a while.
+     */
     private static final int BAD_TICK_WEIGHT = 4;
 
     private static final int FREQUENT_SCORE = 30 * TickClock.PER_SECOND;
 
-    /** After the others could not elect a leader. Each further attempt may cost another outage. */
+    /**
+     * The backoff before fencing again after the other voters failed to elect a leader. Each attempt may cause another
+     * outage.
+     */
     private static final int PAUSE_TICKS = 600 * TickClock.PER_SECOND;
 
     private Optional<Impairment> impairment = Optional.empty();
@@ -34,7 +43,11 @@ final class FencingPolicy {
     private boolean isLasting;
     private boolean isAside;
 
-    /** @param mustLead whether this node leads, and the {@link FailoverPolicy} advises against an election */
+    /**
+     * Updates the fencing decision with the result of one health check.
+     *
+     * @param mustLead true if this node is the leader and the {@link FailoverPolicy} advises against an election
+     */
     void tick(Optional<Impairment> found, boolean mustLead, List<MemberStatus> others, int voters) {
         badTicks = found.isPresent() ? badTicks + 1 : 0;
         goodTicks = found.isPresent() ? 0 : goodTicks + 1;
@@ -58,12 +71,12 @@ final class FencingPolicy {
         }
     }
 
-    /** The current impairment, or one that has only just ended. */
+    /** Returns the current impairment, or an impairment that ended in the last three seconds. */
     Optional<Impairment> impairment() {
         return impairment;
     }
 
-    /** Whether the impairment is more than an occasional hiccup. */
+    /** Returns whether the impairment is sustained or frequent, rather than an occasional transient fault. */
     boolean isLasting() {
         return isLasting;
     }
@@ -72,13 +85,16 @@ final class FencingPolicy {
         return isAside;
     }
 
-    /** The others may look healthy and still need this node, for example if a Raft port is blocked between them. */
+    /**
+     * Returns whether the other voters are failing to elect a leader. They may look healthy and still need this node,
+     * for example if a Raft port is blocked between them.
+     */
     private static boolean cannotElect(List<MemberStatus> others) {
         return ofVoters(others).anyMatch(report -> report.has(Alarm.Kind.NO_LEADER))
                 && ofVoters(others).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
     }
 
-    /** Whether one of the other voters reaches a majority of healthy ones. */
+    /** Returns whether any other healthy voter can reach a quorum of healthy voters without this node. */
     private static boolean areMajority(List<MemberStatus> others, int voters, Predicate<NodeReport> isWell) {
         List<NodeReport> healthy = ofVoters(others)
                 .filter(isWell)

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks four times a second whether this node can do its part, and sets its {@link FencingState}.
+ * Checks this node's disk, apply thread, certificate and network links four times per second, and updates the node's
+ * {@link FencingState}.
  */
 public final class HealthMonitor implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(HealthMonitor.class);
@@ -29,7 +30,10 @@ public final class HealthMonitor implements Closeable {
     private static final Duration WRITE_MAX = Duration.ofSeconds(1);
     private static final Duration APPLY_MAX = Duration.ofSeconds(3);
 
-    /** Load alone makes the apply thread wait for the store. The probe then tests the disk of the store, and finds a bad one sooner. */
+    /**
+     * The time that the apply thread may wait for the store. The limit is high because load alone causes such waits.
+     * Meanwhile, the disk probe tests the store's disk, and detects a failure sooner.
+     */
     private static final Duration STORE_WAIT_MAX = Duration.ofSeconds(30);
 
     private final RaftNode node;
@@ -44,14 +48,22 @@ public final class HealthMonitor implements Closeable {
     private final FencingPolicy rule = new FencingPolicy();
     private final SingleThreadExecutor thread = new SingleThreadExecutor("health-watch");
 
-    /** Ratis may wait for the disk, which must not stop the watch. */
+    /**
+     * A separate thread for reporting and for calls to Ratis, which may block on the disk and must not delay the health
+     * checks.
+     */
     private final SingleThreadExecutor reporter = new SingleThreadExecutor("health-report");
 
     private volatile Optional<RaftProgress> latest = Optional.empty();
     private volatile FencingState lasting = FencingState.FULL;
     private boolean wasAside;
 
-    /** @param certificateEnd of the certificate for other members; empty without TLS */
+    /**
+     * Creates the monitor.
+     *
+     * @param certificateEnd supplies the expiry time of the certificate presented to other members, or empty without
+     *     TLS
+     */
     public HealthMonitor(
             RaftNode node, MemberReports reports, AlarmRegistry board, Supplier<Optional<Instant>> certificateEnd) {
         this.node = node;
@@ -75,7 +87,7 @@ public final class HealthMonitor implements Closeable {
     private void tick(RaftProgress progress) {
         ClusterConfiguration members = node.configuration();
         List<MemberStatus> others = reports.snapshot(members, node.id());
-        // A single node has no use for an early warning, so its idle disk may sleep.
+        // A single node needs no early warning, so its idle disk may sleep.
         boolean isProbing = members.all().size() > 1 || rule.impairment().isPresent();
         Duration ofProbe = isProbing ? disk.tick(progress.awaitedStore().orElse(progress.directory())) : Duration.ZERO;
         Duration ofLog = writing.tick(progress.written());
@@ -116,7 +128,7 @@ public final class HealthMonitor implements Closeable {
             return Optional.of(
                     Impairment.forwardingPushes("it has applied no log entry for " + applyWait.toSeconds() + " s"));
         }
-        // Without file descriptors, it cannot connect to a new leader either.
+        // Without file descriptors, the node cannot connect to a new leader either.
         return disk.failure().map(Impairment::refusingPushes);
     }
 

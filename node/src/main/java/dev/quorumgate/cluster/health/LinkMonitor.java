@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Watches the links to the other members. A link has two ends, so this node is at fault only if its good links make no majority. For one thread. */
+/**
+ * Monitors the network links to the other members. Either end may have caused a link failure, so this node is impaired
+ * only if the voters that can reach it form no quorum. Not thread-safe.
+ */
 final class LinkMonitor implements Closeable {
     private final NodeId self;
     private final Function<String, LinkProbe> newProbe;
@@ -50,7 +53,10 @@ final class LinkMonitor implements Closeable {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Right after a partition or a start, a member's report may be outdated. */
+    /**
+     * Returns whether the member reports that it cannot reach this node. Ignores reports right after a partition or
+     * startup, which may be outdated.
+     */
     private boolean cannotReachThisNode(MemberStatus other) {
         return other.nowNanos() - other.steadySinceNanos() > MemberStatus.RECENT.toNanos()
                 && other.recent().filter(report -> report.cannotReach(self)).isPresent();

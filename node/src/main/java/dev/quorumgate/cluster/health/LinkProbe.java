@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests the link to a member with TCP handshakes. The kernel answers those, so a busy member is not taken for a bad link, as it would be with
- * requests. For one thread.
+ * Tests the network link to a member with TCP handshakes. The kernel completes handshakes even under load, so a busy
+ * member is not mistaken for a broken link, as it would be with requests. Not thread-safe.
  */
 class LinkProbe implements Closeable {
     private static final int WAIT_TICKS = 3;
@@ -30,7 +30,9 @@ class LinkProbe implements Closeable {
         return lostInARow >= LOSSES_OF_A_CUT;
     }
 
-    /** A member that responds to requests gets no handshakes. */
+    /**
+     * Evaluates the oldest connection attempt, and starts a new attempt unless the member is responding to requests.
+     */
     void tick(boolean responds) {
         if (byTick.size() == WAIT_TICKS) {
             byTick.remove().ifPresent(socket -> lostInARow = finish(socket) ? 0 : lostInARow + 1);
@@ -43,7 +45,7 @@ class LinkProbe implements Closeable {
 
     private Optional<SocketChannel> begin() {
         List<InetSocketAddress> targets = DnsCache.lastGood(address);
-        // With several addresses, it is unknown which one the member listens on.
+        // With several addresses, the member's listen address is unknown.
         if (targets.size() != 1) {
             return Optional.empty();
         }
@@ -59,7 +61,7 @@ class LinkProbe implements Closeable {
             socket.configureBlocking(false);
             socket.connect(target);
         } catch (IOException e) {
-            socket.close(); // it counts as lost in its turn
+            socket.close(); // counted as a failure when the attempt is evaluated
         }
         return socket;
     }

@@ -3,7 +3,10 @@ package dev.quorumgate.cluster.health;
 import dev.quorumgate.cluster.model.RaftProgress;
 import java.time.Duration;
 
-/** Measures for how long a stage of the log has had work, and has finished none. For one thread. */
+/**
+ * Measures how long a Raft log stage (writing or applying) has had pending entries without making progress. Not
+ * thread-safe.
+ */
 final class StallTimer {
     private RaftProgress.Stage before = new RaftProgress.Stage(-1, false);
     private long ticks;
@@ -20,7 +23,7 @@ final class StallTimer {
         return Duration.ofMillis(ticks * TickClock.MILLIS);
     }
 
-    /** The time of the step before the current one; zero once the stage is idle. */
+    /** Returns how long the log stage was stalled before it last made progress, or zero once the stage is idle. */
     Duration lastStep() {
         return Duration.ofMillis(ticksOfLastStep * TickClock.MILLIS);
     }

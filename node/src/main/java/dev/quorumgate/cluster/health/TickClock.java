@@ -1,6 +1,9 @@
 package dev.quorumgate.cluster.health;
 
-/** The clock of this package. It counts checks, so a pause of the process is not taken for a fault. */
+/**
+ * Defines the tick, which is the interval between health checks. Durations are counted in ticks, so that a process
+ * pause is not mistaken for a fault.
+ */
 final class TickClock {
     static final long MILLIS = 250;
     static final int PER_SECOND = 4;

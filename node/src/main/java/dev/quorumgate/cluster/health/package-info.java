@@ -1,6 +1,6 @@
 /**
- * Finds out whether this node can do its part, and lets it step aside if it cannot. Start at {@link
- * dev.quorumgate.cluster.health.HealthMonitor}.
+ * Detects that this node is impaired, and fences it so that it neither leads nor votes. The manual calls this stepping
+ * aside. Start at {@link dev.quorumgate.cluster.health.HealthMonitor}.
  */
 @NullMarked
 package dev.quorumgate.cluster.health;

@@ -11,22 +11,31 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Compares the clocks of others, and the cluster time, with the clock of this leader, which sets the times of pushes. One thread updates it, and any
- * thread may read it.
+ * Compares the followers' clocks and the cluster time with the leader's clock, which timestamps all pushes. A single
+ * thread updates the monitor, and any thread may read it.
  */
 final class ClockSkewMonitor {
     private static final Duration TOLERANCE = Duration.ofMillis(500);
 
-    /** A time service may set a clock back a little, and cluster time then pauses for just as long. */
+    /**
+     * How far cluster time may be ahead of the leader's clock. Time synchronization may set a clock back slightly, and
+     * cluster time then pauses for as long.
+     */
     private static final Duration AHEAD_MAX = Duration.ofSeconds(5);
 
-    /** The number of equal results before an alarm is raised or cleared, because a single response may be delayed. */
+    /**
+     * The number of consecutive equal results before an alarm is raised or cleared, because a single response may be
+     * delayed.
+     */
     private static final int TIMES = 3;
 
     private final String self;
     private final AlarmRegistry board;
 
-    /** How often in a row a clock was wrong, or right if negative. */
+    /**
+     * The number of consecutive skewed clock readings per member. A negative value counts consecutive accurate
+     * readings.
+     */
     private final Map<String, Integer> rows = new ConcurrentHashMap<>();
 
     ClockSkewMonitor(String self, AlarmRegistry board) {
@@ -35,11 +44,11 @@ final class ClockSkewMonitor {
     }
 
     /**
-     * A comparison with the clock of another node.
+     * Compares a member's clock with the local clock, and updates the member's alarm.
      *
-     * @param asked time of the request by this node's clock
-     * @param otherClock time on the other clock when it answered
-     * @param way time between the request and the response
+     * @param asked the local time at which the request was sent
+     * @param otherClock the member's time when it responded
+     * @param way the round-trip time of the request
      */
     void compare(String member, Instant asked, Instant otherClock, Duration way) {
         Duration ahead = Duration.between(asked.plus(way.dividedBy(2)), otherClock);
@@ -57,7 +66,10 @@ final class ClockSkewMonitor {
         }
     }
 
-    /** Cluster time never goes back, so it stands still after a leader's clock was ahead. */
+    /**
+     * Raises an alarm if cluster time is too far ahead of the local clock. Cluster time never decreases, so it stands
+     * still after a leader's clock was ahead.
+     */
     void compareClusterTime(Duration ahead) {
         if (ahead.compareTo(AHEAD_MAX) > 0) {
             board.raise(
@@ -70,12 +82,15 @@ final class ClockSkewMonitor {
         }
     }
 
-    /** Whether the clock was right at the latest comparison, if there was one. */
+    /** Returns false if the latest comparison found the member's clock skewed. */
     boolean isRight(String member) {
         return member.equals(self) ? !board.has(Alarm.Kind.CLOCK_SKEW, self) : rows.getOrDefault(member, -1) < 0;
     }
 
-    /** Keeps only members that still exist and answer. For others, it is unknown whether their clock is right again. */
+    /**
+     * Discards the readings and alarms of all members except the given ones. The clock of a removed or unresponsive
+     * member can no longer be checked.
+     */
     void keepOnly(Set<String> members) {
         for (String member : List.copyOf(rows.keySet())) {
             if (!members.contains(member)) {

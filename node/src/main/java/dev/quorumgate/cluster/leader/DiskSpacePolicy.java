@@ -8,19 +8,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether pushes can be stored. A majority of the voters must answer and have free disk space, and no voter may be
- * short of memory. A minority of full disks does not stop pushes: the others are a majority, and the node with the full disk
- * stops cleanly. But a node that runs out of memory dies immediately, and the others have the same groups.
+ * Decides whether the cluster has enough disk space and memory to accept pushes. A quorum of voters must respond and
+ * have free disk space, and no voter may be low on memory.
+ *
+ * <p>A minority of full disks is tolerated, because those nodes shut down cleanly and the others still form a quorum.
+ * In contrast, a node that runs out of memory crashes, and all other nodes hold the same groups.
  */
 final class DiskSpacePolicy {
     private DiskSpacePolicy() {}
 
     /**
-     * The state of a voter.
+     * The disk and memory status of a voter.
      *
-     * @param full whether it has raised {@code NOSPACE}
-     * @param outOfMemory whether it has raised {@code NOMEMORY}
-     * @param silent whether it has not answered for a while
+     * @param full true if the voter has raised {@code NOSPACE}
+     * @param outOfMemory true if the voter has raised {@code NOMEMORY}
+     * @param silent true if the voter has not responded recently
      */
     record Voter(String name, boolean full, boolean outOfMemory, boolean silent, Optional<NodeReport.Disk> disk) {
         private String description() {
@@ -30,7 +32,7 @@ final class DiskSpacePolicy {
         }
     }
 
-    /** Why pushes are refused; empty if they are not. */
+    /** Returns why pushes must be rejected, or empty if they can be accepted. */
     static Optional<String> refusal(List<Voter> voters) {
         List<String> outOfMemory = voters.stream()
                 .filter(voter -> voter.outOfMemory && !voter.silent)
@@ -55,7 +57,7 @@ final class DiskSpacePolicy {
                 .map(Voter::name)
                 .sorted()
                 .toList();
-        // Silent voters alone are no reason to refuse: replication detects the loss of a majority itself.
+        // Unresponsive voters alone are no reason to reject pushes: replication itself detects a loss of quorum.
         if (full.isEmpty() || withRoom >= majority) {
             return Optional.empty();
         }

@@ -16,7 +16,10 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Acts on the members' reports: publishes the write limits and, on the leader, compares clocks and hands over. For the poller's thread. */
+/**
+ * Acts on the members' status reports: publishes the write limits and, on the leader, checks for clock skew and
+ * transfers leadership if necessary. Runs on the {@link ReportPoller} thread.
+ */
 public final class LeaderControlLoop implements ReportPoller.Listener {
     private final ClusterPeers peers;
     private final AlarmRegistry board;
@@ -54,7 +57,10 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
         return admission.refusesPushesBecause().isPresent();
     }
 
-    /** Whether the clock of a member was right at the latest comparison. Also true without a recent one. Thread-safe. */
+    /**
+     * Returns whether the member's clock was in sync at the latest comparison, or true if there was no recent
+     * comparison. Thread-safe.
+     */
     public boolean isClockRight(String member) {
         return clocks.isRight(member);
     }

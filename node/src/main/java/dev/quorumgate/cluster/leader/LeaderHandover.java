@@ -15,20 +15,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership if this node is drained, if it could only send damaged snapshots, or if another voter reaches a
- * member to which only this node's link is broken.
+ * Transfers leadership if this node is drained, if it could send only corrupt snapshots, or if another voter can reach
+ * a member that this node cannot.
  */
 final class LeaderHandover {
     private static final Logger logger = LoggerFactory.getLogger(LeaderHandover.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** The pause after a failed transfer, which is doubled each time: nothing can be stored during a transfer. */
+    /**
+     * The initial backoff after a failed leadership transfer. The backoff doubles after each failure, because a
+     * transfer blocks all writes.
+     */
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     private static final int DOUBLINGS_MAX = 5;
 
-    /** Keeps leadership from moving back and forth if each of two nodes reaches a member that the other one does not. */
+    /**
+     * The minimum time as leader before a broken link causes a transfer. Prevents flapping if two nodes each reach a
+     * member that the other cannot.
+     */
     private static final Duration TENURE_MIN = Duration.ofSeconds(20);
 
     private final ClusterPeers peers;
@@ -45,7 +51,7 @@ final class LeaderHandover {
         this.nextNanos = nanos.getAsLong();
     }
 
-    /** Transfers leadership, if necessary, to a voter that is ready. Without one, this node continues to lead. */
+    /** Transfers leadership to a ready voter if necessary. Without a candidate, this node remains the leader. */
     void check(boolean isDrained, boolean isCorrupt, List<MemberStatus> voters, LeaderTerm tenure) {
         if (isUnderWay || nextNanos - nanos.getAsLong() > 0) {
             return;
@@ -64,8 +70,8 @@ final class LeaderHandover {
     }
 
     /**
-     * Whether a voter hears from another one that has no leader and that this node does not hear from. A member that can
-     * reach this node, but cannot be reached, would not benefit from another leader.
+     * Returns whether the voter is in contact with a leaderless member that has no contact with this node. A member
+     * that can reach this node, but cannot be reached, would not benefit from another leader.
      */
     private static boolean bridges(NodeReport voter, MemberStatus other, LeaderTerm tenure) {
         return other.nowNanos() - tenure.sinceNanos() > TENURE_MIN.toNanos()

@@ -7,10 +7,12 @@ import dev.quorumgate.state.command.TableQuota;
 import java.util.Optional;
 
 /**
- * One term of this node as the leader, or with the term 0, the time between two. Decisions use only reports that were requested during
- * the tenure: an older one could start a log format that a member cannot read, because it has been downgraded since.
+ * A Raft term in which this node is the leader; term 0 represents a period in which it is not. The leader uses only
+ * status reports requested during its term. An older report could enable a log format that a member can no longer read
+ * after a downgrade.
  *
- * @param inheritedQuota the first quota that this leader found in the log; a later one may be small only because a heap was briefly tight
+ * @param inheritedQuota the first table quota that this leader found in the log; a later quota may be small only
+ *     because of brief memory pressure
  */
 record LeaderTerm(long term, long sinceNanos, TableQuota inheritedQuota) {
     LeaderTerm next(LocalState local, long nowNanos) {
@@ -21,7 +23,10 @@ record LeaderTerm(long term, long sinceNanos, TableQuota inheritedQuota) {
         return hasInherited ? this : new LeaderTerm(term, sinceNanos, local.quota());
     }
 
-    /** The member's last report. It also counts while the member is down, because the member will return. */
+    /**
+     * Returns the member's latest status report of this term. The report remains valid while the member is down,
+     * because the member will return.
+     */
     Optional<NodeReport> reportOf(MemberStatus member) {
         return member.askedSince(sinceNanos);
     }
@@ -34,7 +39,7 @@ record LeaderTerm(long term, long sinceNanos, TableQuota inheritedQuota) {
         return !hears(member) && member.nowNanos() - sinceNanos > MemberStatus.RECENT.toNanos();
     }
 
-    /** Whether the member's first report may still arrive. */
+    /** Returns whether the member's first status report of this term may still arrive. */
     boolean awaits(MemberStatus member) {
         return reportOf(member).isEmpty() && !(member.isVoter() ? isSilent(member) : member.hasFailedSince(sinceNanos));
     }

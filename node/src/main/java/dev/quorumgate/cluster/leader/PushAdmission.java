@@ -11,9 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Publishes the {@link WriteLimits} to the write path. A follower learns from the leader whether pushes are refused. Thread-safe. */
+/**
+ * Publishes the {@link WriteLimits} to the write path. On a follower, tracks whether the leader is rejecting pushes.
+ * Thread-safe.
+ */
 public final class PushAdmission implements WriteAdmission {
-    /** The leader repeats its decision every second. After this time without one, it is unknown. */
+    /** How long the leader's decision to reject pushes remains valid. The leader resends the decision every second. */
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final long trashBytes;
@@ -26,9 +29,11 @@ public final class PushAdmission implements WriteAdmission {
     private record Decision(boolean refused, long term, long atNanos) {}
 
     /**
+     * Creates an instance whose write limits are not yet known.
+     *
      * @param trashBytes the value of {@code --storage.trash-size}
      * @param senderBytes the value of {@code --otlp.sender-memory}
-     * @param askOthers runs a round now
+     * @param askOthers polls the other members for their status reports immediately
      */
     public PushAdmission(long trashBytes, long senderBytes, Supplier<NodeReport.Heap> ownHeap, Runnable askOthers) {
         this.senderBytes = senderBytes;
@@ -37,7 +42,10 @@ public final class PushAdmission implements WriteAdmission {
         this.askOthers = askOthers;
     }
 
-    /** People delete groups to make room, so the trash is given up when pushes need it. */
+    /**
+     * Returns the trash size limit, which is 0 while pushes are rejected, because operators then delete groups to free
+     * space.
+     */
     @Override
     public long trashBytesMax() {
         return limits.refusal().isPresent()
@@ -60,7 +68,10 @@ public final class PushAdmission implements WriteAdmission {
         askOthers.run();
     }
 
-    /** Members may have different limits for pushes, and an entry that a member cannot store would prevent it from storing any later one. */
+    /**
+     * Returns why a log entry of this size is rejected, or empty if all voters can store it. Members may have different
+     * size limits, and an oversized entry would block all further replication to a member.
+     */
     @Override
     public Optional<String> refusesEntryBecause(int bytes) {
         return limits.entry()
@@ -84,7 +95,7 @@ public final class PushAdmission implements WriteAdmission {
         return limits.refusal();
     }
 
-    /** Whether pushes are refused, as far as this node knows. */
+    /** Returns whether the cluster is rejecting pushes, as far as this node knows. */
     public boolean refusesPushes() {
         Decision latest = received;
         return limits.refusal().isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < VALID_NANOS);
@@ -94,7 +105,7 @@ public final class PushAdmission implements WriteAdmission {
         limits = WriteLimits.of(local, own, others, tenure, senderBytes);
     }
 
-    /** Records the decision of the leader. A decision from an earlier term is ignored. */
+    /** Records whether the leader is rejecting pushes. Ignores a decision from an earlier term. */
     public synchronized void receive(boolean refused, long term) {
         if (term >= received.term) {
             received = new Decision(refused, term, System.nanoTime());

@@ -13,20 +13,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the members can store, as a pure function of their reports.
+ * The limits on what the cluster can store, computed as a pure function of the members' status reports.
  *
- * @param refusal why pushes are refused; empty on a follower
- * @param entry empty on a follower, and while a new leader awaits a report
- * @param quotaOfOthers also on a follower, because a new leader appends entries before its first round
+ * @param refusal the reason for rejecting pushes, or empty if they are accepted or this node is a follower
+ * @param entry the log entry limits, or empty on a follower and while a new leader awaits a report
+ * @param quotaOfOthers the smallest table quota of the other members. Followers also compute it, because a new leader
+ *     appends entries before its first poll
  */
 record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQuota quotaOfOthers) {
     static final WriteLimits UNKNOWN = new WriteLimits(Optional.empty(), Optional.empty(), TableQuota.UNLIMITED);
 
-    /** The largest entry that all voters store, the voter that sets this limit, and the highest log format that all members read. */
+    /**
+     * The largest log entry that all voters can store, the voter that imposes this limit, and the highest log format
+     * that all members can read.
+     */
     record EntryLimit(int bytes, String smallest, int format) {}
 
     static WriteLimits of(LocalState local, Voter own, List<MemberStatus> others, LeaderTerm tenure, long senderBytes) {
-        // A member that has not reported its heap may have the smallest.
+        // A member that has not reported its heap size may have the smallest heap.
         TableQuota quota = others.stream()
                 .map(other -> tenure.reportOf(other).flatMap(NodeReport::heap))
                 .map(heap -> heap.map(known -> known.tables(senderBytes)).orElse(tenure.inheritedQuota()))
@@ -60,15 +64,17 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
         return others.stream()
                 .filter(MemberStatus::isVoter)
                 .flatMap(voter -> tenure.reportOf(voter).stream())
-                .filter(report -> report.entryBytesMax() > 0) // versions that report no limit all have the same one
+                .filter(report -> report.entryBytesMax() > 0) // versions that report no limit share a fixed limit
                 .map(voter -> new EntryLimit(voter.entryBytesMax(), voter.self().name(), format))
                 .min(Comparator.comparing(EntryLimit::bytes))
                 .or(() -> Optional.of(new EntryLimit(Integer.MAX_VALUE, "", format)));
     }
 
     /**
-     * An upgraded voter responds before it has opened its data. If that fails, it needs the old version and the old format. A new cluster
-     * does not wait for this, because it would reject its first requests. A non-voter holds no format back until it has responded.
+     * Returns the highest log format that the member allows, or 0 if the format must not be raised. An upgraded voter
+     * responds before it has opened its data; if opening fails, the voter needs the old version and format. A new
+     * cluster does not wait for its voters to open their data, because it would reject its first requests. A non-voter
+     * imposes no limit until it has responded.
      */
     private static int formatOf(MemberStatus member, LocalState local, LeaderTerm tenure) {
         boolean mayBeRolledBack = !member.isRunning() && local.recordedFormat() > LogFormat.READ_BY_ALL;

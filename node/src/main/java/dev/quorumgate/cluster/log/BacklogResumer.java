@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * On the leader: works off the {@link Backlog} if no other node does. The node that received a command usually resumes it, but that node may have
- * stopped. It also appends entries while the tables exceed their quota, because each entry shrinks them. For one thread.
+ * Resumes, on the leader, the unfinished commands in a stalled {@link Backlog}. The node that received a command
+ * normally resumes it, but may have stopped. Also appends entries while the replicated tables exceed their quota,
+ * because each entry shrinks them. Not thread-safe.
  */
 public final class BacklogResumer {
     public static final long PAUSE_MILLIS = 500;
@@ -36,7 +37,10 @@ public final class BacklogResumer {
         this.leads = leads;
     }
 
-    /** Is to be called after each pause. It waits for its commands, and leaves a failed one to the next call. */
+    /**
+     * Resumes stalled commands and waits for their results; a failed command is retried by the next call. Must be
+     * called every {@link #PAUSE_MILLIS} milliseconds.
+     */
     public void run() {
         long hash = latest.get().backlog().hash();
         boolean isStalled = hash == seenHash;
@@ -54,7 +58,10 @@ public final class BacklogResumer {
         }
     }
 
-    /** Older entries state no quota, so more of them would not help. */
+    /**
+     * Returns whether the replicated tables exceed their quota. Always false in older log formats, whose entries carry
+     * no quota and so cannot shrink the tables.
+     */
     private boolean hasSurplus() {
         StateView view = latest.get();
         return view.format() >= LogFormat.FITTING_KEYS

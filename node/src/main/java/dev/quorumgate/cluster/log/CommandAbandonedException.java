@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.log;
 
-/** The command is not in the log and will not be, because its client has stopped waiting. */
+/** Thrown if a command is dropped before it reaches the Raft log, because its client has stopped waiting. */
 public final class CommandAbandonedException extends NotAppendedException {
     private static final long serialVersionUID = 1L;
 

@@ -6,28 +6,29 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Replicates commands. Thread-safe. */
+/** Replicates write commands through the Raft log. Thread-safe. */
 public interface CommandLog {
     /**
-     * Appends a command, and waits until a majority has it on disk and it is applied here or on the leader.
+     * Appends a command. The returned future completes once a quorum has the command on disk, and this node or the
+     * leader has applied it. Any thread may complete the future, so slow callbacks must use their own executor.
      *
-     * @param waited how long its request has waited for others. If the log stores nothing, that counts towards the timeout
-     * @param isWanted called each time before the command may get into the log, by a thread that must not wait. If it returns
-     *     false, the result is an {@link CommandAbandonedException}, or an {@link OutcomeUnknownException} if the command may be in the
-     *     log already
-     * @return the outcome, or one of these exceptions: {@link NotAppendedException} if the command had no effect and can be sent
-     *     again, {@link StoreFullException} if that is true only once the disks have space, {@link OutcomeUnknownException} if
-     *     the command may still take effect, {@link CommandTooLargeException}. Any thread may complete the result, so slow work must
-     *     continue on a thread of its own
+     * @param waited how long the request has already been queued, which counts towards the timeout if the log is
+     *     stalled
+     * @param isWanted tests whether the client is still waiting; called before each attempt, and must not block. If it
+     *     returns false, the future fails with {@link CommandAbandonedException}, or with
+     *     {@link OutcomeUnknownException} if the command may already be in the log
+     * @return the outcome. Fails with {@link NotAppendedException} if the command had no effect and can be retried,
+     *     {@link StoreFullException} if it can be retried once space is free, {@link OutcomeUnknownException} if it may
+     *     still take effect, or {@link CommandTooLargeException}
      */
     CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted);
 
-    /** Appends a command that has not waited yet. */
+    /** Appends a command whose request has spent no time in a queue. */
     default CompletableFuture<Outcome> append(Command command, BooleanSupplier isWanted) {
         return append(command, Duration.ZERO, isWanted);
     }
 
-    /** Appends a command whose client waits without a limit. */
+    /** Appends a command that its client never abandons. */
     default CompletableFuture<Outcome> append(Command command) {
         return append(command, () -> true);
     }

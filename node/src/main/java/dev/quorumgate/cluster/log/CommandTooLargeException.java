@@ -1,6 +1,9 @@
 package dev.quorumgate.cluster.log;
 
-/** The command is larger than a log entry may be. It is useless to send it again. The message has the sizes, for people. */
+/**
+ * Thrown if a command exceeds the maximum log entry size, so a retry cannot succeed. The human-readable message
+ * includes the sizes.
+ */
 public final class CommandTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

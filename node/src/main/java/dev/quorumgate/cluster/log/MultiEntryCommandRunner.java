@@ -10,8 +10,9 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
- * Carries out a command that may take several log entries, and waits until it is complete. Pushes are applied between the steps. A command with
- * grouping keys or series is sent in parts, and a restore of series is repeated. Any other command leaves its work in the {@link Backlog}, and is resumed. For one use.
+ * Runs a command that may need several log entries to completion. Pushes can be applied between the entries. A command
+ * that lists grouping keys or series is sent in chunks, and a series restore is repeated. Any other command leaves its
+ * remaining work in the {@link Backlog}, and is resumed. Single-use.
  */
 public final class MultiEntryCommandRunner {
     private static final int ITEMS_MAX = 500;
@@ -21,7 +22,7 @@ public final class MultiEntryCommandRunner {
     private final int itemCount;
     private final Function<Command, CompletableFuture<Outcome>> appendLater;
 
-    // The steps follow each other, so one thread at a time uses these.
+    // The steps run sequentially, so only one thread at a time uses these fields.
     private OptionalLong id = OptionalLong.empty();
     private int itemsDone;
     private int itemsSent;
@@ -35,10 +36,11 @@ public final class MultiEntryCommandRunner {
     }
 
     /**
-     * Returns the outcome of the whole command, or an exception of {@link CommandLog#append}.
+     * Runs the command and returns its combined outcome. The future fails with the exceptions of
+     * {@link CommandLog#append}.
      *
-     * @param appendFirst appends the first step, before which the command has no effect
-     * @param appendLater appends the other steps, which are needed even if the client has left
+     * @param appendFirst appends the first log entry, before which the command has no effect
+     * @param appendLater appends the remaining entries, which are needed even if the client has disconnected
      */
     public static CompletableFuture<Outcome> run(
             Command command,
@@ -118,7 +120,10 @@ public final class MultiEntryCommandRunner {
         return later;
     }
 
-    /** A command that has begun must not be reported as one without an effect. A restore can simply be repeated. */
+    /**
+     * Wraps the failure of a partially applied command, so that the command is not reported as having had no effect.
+     * The failure of a group restore is not wrapped, because a restore can simply be retried.
+     */
     private Throwable interrupted(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

@@ -1,6 +1,9 @@
 package dev.quorumgate.cluster.log;
 
-/** The command is not in the log and will not be. It is safe to send it again. The message has the reason, for people. */
+/**
+ * Thrown if a command is not in the Raft log and never will be, so a retry is safe. The message gives a human-readable
+ * reason.
+ */
 public class NotAppendedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

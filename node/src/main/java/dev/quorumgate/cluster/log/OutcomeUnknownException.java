@@ -1,6 +1,8 @@
 package dev.quorumgate.cluster.log;
 
-/** The command may be in the log, now or later, which is not known yet. The message has the reason, for people. */
+/**
+ * Thrown if it is unknown whether a command is, or will be, in the Raft log. The message gives a human-readable reason.
+ */
 public final class OutcomeUnknownException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

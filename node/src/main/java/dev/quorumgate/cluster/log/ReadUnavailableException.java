@@ -1,6 +1,8 @@
 package dev.quorumgate.cluster.log;
 
-/** No majority has confirmed in time that the view of this node is current. The message has the reason, for people. */
+/**
+ * Thrown if no quorum confirms in time that this node's state is current. The message gives a human-readable reason.
+ */
 public final class ReadUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -5,18 +5,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Provides views. Thread-safe. */
+/** Provides immutable views of the replicated state. Thread-safe. */
 public interface StateReader {
     /**
-     * Returns a view with every write that any node acknowledged before this call.
-     *
-     * @return the view, or a {@link ReadUnavailableException} if that could not be confirmed in time. Any thread may complete it
+     * Returns a state view that includes every write that any node acknowledged before this call. The future fails with
+     * {@link ReadUnavailableException} if no quorum confirms the read in time. Any thread may complete the future.
      */
     CompletableFuture<StateView> linearizable();
 
-    /** Returns the time since the latest confirmed read began; empty if there was none. */
+    /** Returns the time since the start of the latest quorum-confirmed read, or empty if no read has been confirmed. */
     Optional<Duration> sinceConfirmed();
 
-    /** Returns the latest view of this node, however old it is. */
+    /** Returns this node's latest state view, which may be stale. */
     StateView latest();
 }

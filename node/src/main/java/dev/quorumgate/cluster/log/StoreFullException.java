@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.log;
 
 /**
- * The command is not in the log and will not be, because it would store data while the disks of too many members are nearly full.
- * The message names these members, for people.
+ * Thrown if a command that would store data is rejected because members are low on disk space or memory. The command
+ * never reaches the Raft log. The human-readable message names the members.
  */
 public final class StoreFullException extends RuntimeException {
     private static final long serialVersionUID = 1L;

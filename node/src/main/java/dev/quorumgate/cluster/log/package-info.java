@@ -1,6 +1,7 @@
 /**
- * The replicated log as its users see it: they append to a {@link dev.quorumgate.cluster.log.CommandLog}, and read from
- * a {@link dev.quorumgate.cluster.log.StateReader}. The exceptions show whether a failed command may be stored.
+ * The API of the replicated log: callers append to a {@link dev.quorumgate.cluster.log.CommandLog}, and read from a
+ * {@link dev.quorumgate.cluster.log.StateReader}. The exception types show whether a failed command may have been
+ * stored.
  */
 @NullMarked
 package dev.quorumgate.cluster.log;

@@ -7,41 +7,41 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A problem that an operator has to solve.
+ * A problem that requires operator action.
  *
- * @param member name of the node that has the problem
- * @param since by the clock of the node that raised the alarm
- * @param detail what is wrong and what to do
+ * @param member the name of the affected node
+ * @param since when the alarm was raised, by the clock of the node that raised it
+ * @param detail a description of the problem and its remedy
  */
 public record Alarm(Kind kind, String member, Instant since, String detail) {
-    /** Where operators give a node more memory, for messages. */
+    /** The message fragment that tells operators how to give a node more memory. */
     public static final String HEAP_SETTING = "the container memory limit, or -Xmx in QUORUMGATE_JAVA_OPTS";
 
-    /** The kinds of problems. */
+    /** The type of problem that an alarm reports. */
     public enum Kind {
-        /** The disk has less free space than the reserve. */
+        /** The disk has less free space than {@code --storage.reserve}. */
         NOSPACE,
-        /** A file of the store or a snapshot is damaged. */
+        /** A store file or a snapshot is corrupt. */
         CORRUPT,
-        /** The node has other data than the other members at the same log index. */
+        /** The node's data differs from that of the other members at the same log index. */
         DIVERGED,
-        /** Its clock differs too much from that of the leader. */
+        /** The node's clock differs too much from the leader's clock. */
         CLOCK_SKEW,
-        /** Its disk is slow to confirm writes. */
+        /** The node's fsync latency is high. */
         SLOW_DISK,
-        /** Its heap is nearly full. */
+        /** The node's heap is nearly full. */
         NOMEMORY,
-        /** Its certificates or its web configuration were changed so that the node could not start again. */
+        /** A changed certificate or web configuration file is invalid, and would prevent a restart. */
         BAD_CONFIG,
-        /** It has known no leader for much longer than an election takes. */
+        /** The node has had no leader for much longer than an election takes. */
         NO_LEADER,
-        /** It leads, and so does another member. */
+        /** Both the node and another member act as leader. */
         TWO_LEADERS,
-        /** It cannot do its part, for example because its disk hangs. */
+        /** The node is degraded, for example because its disk hangs. */
         IMPAIRED
     }
 
-    /** Empty for a kind that this version does not know. */
+    /** Converts a protobuf alarm, or returns empty if this version does not know the alarm kind. */
     static Optional<Alarm> of(dev.quorumgate.proto.admin.Alarm message) {
         return Arrays.stream(Kind.values())
                 .filter(kind -> kind.name().equals(message.getKind().name()))

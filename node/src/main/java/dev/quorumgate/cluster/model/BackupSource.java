@@ -3,17 +3,18 @@ package dev.quorumgate.cluster.model;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The part of this node that backups use. */
+/** Produces backups of this node's replicated state. */
 @FunctionalInterface
 public interface BackupSource {
     /**
-     * Writes a backup file with all groups at one log index. Blocks, also while {@code out} blocks; pushes continue.
+     * Writes a backup file with all groups at one log index. Blocks until {@code out} has accepted all data, but does
+     * not block pushes.
      *
-     * @param allowStale whether to use the data of this node, which may lack pushes that others have acknowledged; otherwise
-     *     the backup has everything that was acknowledged before this call
-     * @return the number of groups
-     * @throws NoQuorumException if no majority confirms what was acknowledged
-     * @throws IOException if {@code out} fails, or this node cannot read its own data; the message says which
+     * @param allowStale true to use local data, which may lack pushes that other nodes have acknowledged; false to
+     *     include every write acknowledged before this call
+     * @return the number of groups written
+     * @throws NoQuorumException if no quorum confirms that the local data is current
+     * @throws IOException if writing to {@code out} or reading the local data fails; the message says which
      */
     long writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException;
 }

@@ -1,6 +1,9 @@
 package dev.quorumgate.cluster.model;
 
-/** Another membership change is in progress, or has happened meanwhile: check the members again. */
+/**
+ * Thrown if another membership change is in progress or has completed concurrently. The caller should check the
+ * membership again.
+ */
 public final class ChangeInProgressException extends NodeException {
     private static final long serialVersionUID = 1;
 

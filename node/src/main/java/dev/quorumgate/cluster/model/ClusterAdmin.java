@@ -8,50 +8,56 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What operators can ask this node to do, here or on other nodes. Thread-safe. Each future completes within the given time,
- * on any thread. It fails with a {@link NodeException}; the methods name the kinds.
+ * The administrative operations that this node performs locally or on other members. Thread-safe. Each future completes
+ * within the given timeout, on any thread, or fails with a {@link NodeException} of the subtype that the method
+ * documents.
  */
 public interface ClusterAdmin {
-    /** The id of the cluster; empty while a joining node does not know it. */
+    /** Returns the cluster ID, or an empty string if this node is joining and does not know the ID yet. */
     String clusterId();
 
-    /** This node. */
+    /** Returns this node's ID and addresses. */
     Member self();
 
-    /** The leader according to this node, which may be the node itself. */
+    /** Returns the leader known to this node, which may be the node itself. */
     Optional<Member> leader();
 
-    /** The members that this node knows. */
+    /** Returns the cluster membership known to this node. */
     ClusterConfiguration configuration();
 
     NodeReport report();
 
     /**
-     * The report of a member, which may be this node, once it has applied a log index, or shortly before the timeout.
+     * Fetches the status report of a member, which may be this node. The member responds once it has applied the given
+     * log index, or shortly before the timeout.
      *
-     * @param appliedIndex 0 for immediately
-     * @return or {@link MemberUnreachableException}
+     * @param appliedIndex the log index to wait for, or 0 for an immediate response
+     * @return the report; fails with {@link MemberUnreachableException}
      */
     CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout);
 
-    /** The reports of all members with their refused pushes, within a second. Does not fail. */
+    /**
+     * Collects the status reports of all members, including their refused pushes, within one second. The future never
+     * fails.
+     */
     CompletableFuture<ClusterView> survey();
 
-    /** The leader, after a majority has confirmed it. Fails with {@link NoQuorumException}. */
+    /** Returns the leader once a quorum has confirmed its leadership. Fails with {@link NoQuorumException}. */
     CompletableFuture<Member> confirmedLeader(Duration timeout);
 
     /**
-     * Makes the leader commit an entry that changes nothing. Each node keeps its view as of the last one.
+     * Makes the leader commit a barrier entry, which changes no data. Each node retains its state view as of the latest
+     * barrier entry.
      *
-     * @return its log index; fails with {@link NoQuorumException}
+     * @return the entry's log index; fails with {@link NoQuorumException}
      */
     CompletableFuture<Long> mark(Duration timeout);
 
     /**
-     * The hashes of all groups in the view of a member at a mark, in the order of their keys. Each step waits for the
-     * member; {@link Iterator#next} fails with {@link java.io.UncheckedIOException}.
+     * Streams the hashes of a member's groups as of a barrier entry, in key order. The iterator blocks while it waits
+     * for the member, and throws {@link java.io.UncheckedIOException} on failure.
      *
-     * @throws IOException if the member does not answer, or has a later mark meanwhile
+     * @throws IOException if the member does not respond, or has since applied a later barrier entry
      */
     Iterator<GroupDigest> digestsOf(Member member, long index, Duration timeout) throws IOException;
 
@@ -70,28 +76,28 @@ public interface ClusterAdmin {
     CompletableFuture<Member> stepDown(Duration timeout);
 
     /**
-     * Drains this node until its next start, or ends that: a drained node is not ready and does not lead.
+     * Drains this node until its next startup, or cancels the drain. A drained node is not ready and gives up
+     * leadership.
      *
-     * @return whether it was drained before
+     * @return true if the node was drained before this call
      */
     boolean setDrained(boolean drained);
 
-    /** The permission to stop this node. */
+    /** Returns the tracker of whether an operator may safely stop this node. */
     StopPermission stopPermission();
 
     /**
-     * Sends a member, which may be this node, the result of a comparison: whether it has the same data as the majority. Failures are
-     * only logged.
+     * Notifies a member, which may be this node, whether its data matches the majority's at the given log index.
+     * Failures are only logged.
      */
     void sendComparison(Member member, boolean isSame, long index);
 
-    /** Checks an alarm of this node again, and clears it if its cause is gone. Returns whether the cause is gone. */
+    /**
+     * Rechecks a local alarm, and returns whether its cause is resolved. Clears a resolved alarm unless this is a dry
+     * run.
+     */
     boolean recheck(Alarm alarm, boolean dryRun);
 
-    /**
-     * Takes a snapshot on this node.
-     *
-     * @return its log index
-     */
+    /** Takes a snapshot on this node, and returns the snapshot's log index. */
     CompletableFuture<Long> snapshot(Duration timeout);
 }

@@ -9,15 +9,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The members of the cluster, as of an entry in the log. The lists are sorted by id. No name is in more than one of the first two.
+ * The cluster membership as of a Raft log entry. The lists are sorted by ID, and no name is both a voter and a
+ * non-voter.
  *
- * @param index of the log entry; -1 before there is one
- * @param nonVoters members that receive the log and have no vote
- * @param formerVoters while the voters are being changed, those from before the change, because a majority of them has to agree too;
- *     otherwise empty
+ * @param index the index of the configuration entry, or -1 before the first such entry
+ * @param nonVoters the members that receive the log but do not vote
+ * @param formerVoters the previous voters during a membership change (joint consensus), a majority of whom must also
+ *     agree; otherwise empty
  */
 public record ClusterConfiguration(long index, List<Member> voters, List<Member> nonVoters, List<Member> formerVoters) {
-    /** The configuration of a node that does not know one. */
+    /** The placeholder for a node that does not know the cluster membership yet. */
     public static final ClusterConfiguration NONE = new ClusterConfiguration(-1, List.of(), List.of());
 
     public ClusterConfiguration {
@@ -26,7 +27,7 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
         formerVoters = sorted(formerVoters);
     }
 
-    /** A configuration whose voters are not being changed. */
+    /** Creates a configuration with no membership change in progress. */
     public ClusterConfiguration(long index, List<Member> voters, List<Member> nonVoters) {
         this(index, voters, nonVoters, List.of());
     }
@@ -41,7 +42,7 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
         return all().stream().filter(member -> member.name().equals(name)).findFirst();
     }
 
-    /** The voters and the former voters. */
+    /** Returns the current voters and, during a membership change, the previous voters. */
     public List<Member> allVoters() {
         return Stream.concat(voters.stream(), formerVoters.stream())
                 .distinct()
@@ -49,18 +50,21 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
                 .toList();
     }
 
-    /** Whether a cluster has enough members to tolerate a failure, but too few of them vote. */
+    /** Returns whether a cluster has enough members to tolerate a failure, but too few voters. */
     public static boolean lacksVotes(int voters, int members) {
         return voters < 3 && members >= 3;
     }
 
-    /** Whether these members are a majority of all voters. */
+    /**
+     * Returns whether the given members form a quorum, which during a membership change requires a majority of both
+     * voter sets.
+     */
     public boolean isMajority(Set<NodeId> members) {
         return count(voters, members) >= majority(voters)
                 && (formerVoters.isEmpty() || count(formerVoters, members) >= majority(formerVoters));
     }
 
-    /** Whether there is no majority without any of these members. */
+    /** Returns whether every possible quorum includes at least one of the given members. */
     public boolean isInEachMajority(Set<NodeId> members) {
         return count(voters, members) > voters.size() - majority(voters)
                 && (formerVoters.isEmpty()
@@ -83,7 +87,7 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
         return voters.stream().anyMatch(voter -> voter.id().equals(id));
     }
 
-    /** The number of members that vote in only one of the two configurations. */
+    /** Returns the number of members that are voters in only one of the two configurations. */
     public int votersThatDiffer(ClusterConfiguration other) {
         return (int) (voters.stream()
                         .filter(voter -> !other.isVoter(voter.id()))
@@ -91,17 +95,15 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
                 + other.voters.stream().filter(voter -> !isVoter(voter.id())).count());
     }
 
-    /** Adds a member without a vote. */
     public ClusterConfiguration adding(Member added) {
         return new ClusterConfiguration(index, voters, plus(nonVoters, added));
     }
 
-    /** Adds a member with a vote. */
     public ClusterConfiguration addingVoter(Member added) {
         return new ClusterConfiguration(index, plus(voters, added), nonVoters);
     }
 
-    /** Gives one of the non-voters a vote. */
+    /** Returns a copy in which the given non-voter is a voter. */
     public ClusterConfiguration promoting(Member member) {
         return new ClusterConfiguration(index, plus(voters, member), minus(nonVoters, member));
     }
@@ -110,7 +112,7 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
         return new ClusterConfiguration(index, minus(voters, removed), minus(nonVoters, removed));
     }
 
-    /** Replaces a member. The new one votes if the old one did. */
+    /** Returns a copy with one member replaced. The new member is a voter if the removed member was. */
     public ClusterConfiguration replacing(Member removed, Member added) {
         ClusterConfiguration rest = without(removed);
         return isVoter(removed.id()) ? rest.addingVoter(added) : rest.adding(added);

@@ -16,39 +16,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The reports of all members, and the reasons why some are missing. The members are those of the newest configuration that any of
- * them knows.
+ * The status reports of all members, collected at one time. The membership is the newest configuration that any member
+ * knows.
  *
- * @param silent for each member without a report, the reason
+ * @param silent the failure reason for each member that returned no report
  */
 public record ClusterView(
         ClusterConfiguration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
     /** The prefix of the reason for rejecting pushes without a quorum. The CLI of any version recognizes it. */
     public static final String NO_MAJORITY = "no majority";
 
-    /** The number of log entries that a healthy member may be behind. */
+    /** The maximum number of log entries by which a healthy member may lag. */
     private static final long LAG_MAX = 1000;
 
     private static final long UNKNOWN = -1;
 
-    /** Asks a member for its report. */
+    /** Fetches a member's status report. */
     public interface Asking {
         CompletableFuture<NodeReport> ask(Member member, Duration timeout);
     }
 
-    /** A report, or the reason why there is none. */
+    /** A member's status report, or the reason why the request failed. */
     private record Response(NodeId id, Optional<NodeReport> report, String silentBecause) {}
 
     /**
-     * Asks all members at the same time. They answer once they have applied a log index, or shortly before the timeout.
-     *
-     * @return does not fail; any thread may complete it
+     * Collects the status reports of all members in parallel. Each member responds once it has applied the given log
+     * index, or shortly before the timeout. The future never fails, and any thread may complete it.
      */
     public static CompletableFuture<ClusterView> gather(ClusterAdmin admin, long appliedIndex, Duration time) {
         return gather(admin.configuration(), (member, left) -> admin.reportOf(member, appliedIndex, left), time);
     }
 
-    /** Like {@link #gather(ClusterAdmin, long, Duration)}, with another way to ask a member. */
+    /**
+     * Collects the status reports of the known members, and then of any members that a newer reported configuration
+     * adds.
+     */
     static CompletableFuture<ClusterView> gather(ClusterConfiguration known, Asking asking, Duration time) {
         long begun = System.nanoTime();
         return ask(asking, known.all(), time).thenCompose(first -> {
@@ -103,7 +105,10 @@ public record ClusterView(
         return Optional.ofNullable(reports.get(id));
     }
 
-    /** Whether a member counts for the majority: it answers, takes part, is not impaired, does not lag far, and has free disk space. */
+    /**
+     * Returns whether a member counts towards the quorum: it responds, runs Raft, is not impaired, does not lag far
+     * behind, and has free disk space.
+     */
     public boolean isHealthy(NodeId id) {
         return takesPart(id) && !isFull(id);
     }
@@ -120,7 +125,7 @@ public record ClusterView(
                 && of(id).filter(report -> report.has(Alarm.Kind.NOSPACE)).isPresent();
     }
 
-    /** The voters that can replace the leader, best first: healthy ones that are not drained. */
+    /** Returns the healthy, undrained voters that can replace the leader, highest applied index first. */
     public List<NodeId> candidates(NodeId leader) {
         return configuration.voters().stream()
                 .map(Member::id)
@@ -132,7 +137,7 @@ public record ClusterView(
                 .toList();
     }
 
-    /** The refused pushes in all reports, the latest first. */
+    /** Returns the refused pushes that all members have reported, newest first. */
     public List<RefusedPush> refusedPushes() {
         return reports.values().stream()
                 .flatMap(report -> report.refusedPushes().stream())
@@ -140,14 +145,13 @@ public record ClusterView(
                 .toList();
     }
 
-    /** The refused pushes of a job; all of them for an empty name. */
+    /** Returns the refused pushes of a job, or of all jobs if the name is empty. */
     public List<RefusedPush> refusedPushes(String job) {
         return refusedPushes().stream()
                 .filter(push -> job.isEmpty() || push.job().equals(job))
                 .toList();
     }
 
-    /** The names of the members that did not answer. */
     public List<String> silentNames() {
         return silent.keySet().stream().map(NodeId::name).sorted().toList();
     }
@@ -156,7 +160,10 @@ public record ClusterView(
         return QuorumSafety.of(configuration.voters(), this::isHealthy, this::isFull);
     }
 
-    /** Like {@link #safety}, but voters that have had no leader or a second one for long do not count either. */
+    /**
+     * Returns the failure tolerance like {@link #safety}, but also counts voters with a {@code NO_LEADER} or
+     * {@code TWO_LEADERS} alarm as unhealthy.
+     */
     public QuorumSafety safetyInService() {
         return QuorumSafety.of(
                 configuration.voters(),
@@ -166,7 +173,6 @@ public record ClusterView(
                                 .isEmpty());
     }
 
-    /** Whether several members report that they lead. */
     public boolean hasSeveralLeaders() {
         return reports.values().stream()
                         .filter(report -> report.role() == RaftStatus.Role.LEADER)
@@ -174,7 +180,7 @@ public record ClusterView(
                 > 1;
     }
 
-    /** The highest that any member knows. */
+    /** Returns the highest commit index that any member reports, or -1 without reports. */
     public long commitIndex() {
         return reports.values().stream()
                 .mapToLong(NodeReport::commitIndex)
@@ -182,12 +188,12 @@ public record ClusterView(
                 .orElse(-1);
     }
 
-    /** The highest that any member knows; 0 for none. */
+    /** Returns the highest Raft term that any member reports, or 0 without reports. */
     public long term() {
         return reports.values().stream().mapToLong(NodeReport::term).max().orElse(0);
     }
 
-    /** The report of the leader. If several members report that they lead, that is the one with the highest term. */
+    /** Returns the leader's status report. If several members claim leadership, the highest term wins. */
     public Optional<NodeReport> leader() {
         return reports.values().stream()
                 .filter(report -> report.role() == RaftStatus.Role.LEADER)
@@ -195,9 +201,9 @@ public record ClusterView(
     }
 
     /**
-     * Why pushes are refused; empty if they are accepted, or if that is unknown.
+     * Returns why the cluster rejects pushes, or empty if it is not known to reject them.
      *
-     * @param isLeaderConfirmed whether a majority has just confirmed the leader
+     * @param isLeaderConfirmed true if a quorum has just confirmed the leader
      */
     public Optional<String> pushesRefusedBecause(boolean isLeaderConfirmed) {
         return !isLeaderConfirmed && !configuration.voters().isEmpty()
@@ -206,9 +212,10 @@ public record ClusterView(
     }
 
     /**
-     * The members by name, then the asking node if it is not a member, then the nodes that the leader knows to be waiting.
+     * Builds the rows of the status table: the members sorted by name, then this node if it is not a member, then the
+     * joining nodes known to the leader.
      *
-     * @param own the report of this node
+     * @param own this node's status report
      */
     public List<StatusReply.Row> rows(NodeReport own) {
         List<StatusReply.Row> rows = new ArrayList<>();
@@ -246,7 +253,7 @@ public record ClusterView(
                 .setLagEntries(report.map(each -> Math.max(0, commitIndex() - each.appliedIndex()))
                         .orElse(UNKNOWN))
                 .setLastContactMillis(UNKNOWN);
-        // The leader knows better.
+        // Prefer the leader's figures, which are more accurate.
         leader().map(NodeReport::followers).orElse(List.of()).stream()
                 .filter(follower -> follower.getPeerId().equals(member.id().toString()))
                 .findFirst()
@@ -255,7 +262,7 @@ public record ClusterView(
         return row.build();
     }
 
-    /** Returns the same reports with only some of the refused pushes. */
+    /** Returns a copy whose reports contain only the refused pushes that match the predicate. */
     public ClusterView withRefusedPushes(Predicate<RefusedPush> isKept) {
         Map<NodeId, NodeReport> narrowed = new LinkedHashMap<>(reports);
         narrowed.replaceAll((id, report) -> report.withRefusedPushes(

@@ -6,13 +6,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whether this node can do its part, and whether it has stepped aside because it cannot.
+ * Describes whether this node is impaired, and whether it has fenced itself as a result. The manual calls self-fencing
+ * stepping aside.
  *
- * @param impairment why it cannot; empty if it can
- * @param isAside whether it only replicates, and neither leads nor votes, because the others are a healthy majority
- * @param unreachable the members to which it cannot connect
+ * @param impairment the node's fault, or empty if the node is healthy
+ * @param isAside true if the node only replicates, and neither leads nor votes, because the other voters form a healthy
+ *     quorum
+ * @param unreachable the members that this node cannot connect to
  * @param diskWait how long a write has waited for the disk so far
- * @param syncLatency the same, or the time of recent writes if that is longer
+ * @param syncLatency the greater of the disk wait and the latency of recent writes
  * @param quorumSyncLatency the fsync latency of the slowest other voter that an election needs
  */
 public record FencingState(
@@ -29,10 +31,10 @@ public record FencingState(
             new FencingState(Optional.empty(), false, Set.of(), Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
     /**
-     * A reason why a node cannot do its part.
+     * A fault that prevents a node from working normally as a cluster member.
      *
-     * @param cause a sentence about "it"
-     * @param canForward whether the node can still pass pushes on to the others in good time
+     * @param cause a description for messages that refers to the node as "it", such as "its certificate expired"
+     * @param canForward true if the node can still forward pushes to other members in time
      */
     public record Impairment(String cause, boolean canForward) {
         public static Impairment forwardingPushes(String cause) {
@@ -48,12 +50,15 @@ public record FencingState(
         return impairment.map(Impairment::cause);
     }
 
-    /** Why this node is not ready and refuses reads; empty unless it has stepped aside. */
+    /** Returns why this node is not ready and rejects reads, or empty if it is not fenced. */
     public Optional<String> asideBecause() {
         return isAside ? cause().map(cause -> "this node " + OUT_OF_SERVICE + ", because " + cause) : Optional.empty();
     }
 
-    /** A quick refusal lets a load balancer repeat the push on another node, which a timeout would not. */
+    /**
+     * Returns why this node rejects pushes, or empty unless it is fenced and cannot forward them. Unlike a timeout, a
+     * fast rejection lets a load balancer retry on another node.
+     */
     public Optional<String> refusesPushesBecause() {
         return impairment.filter(each -> !each.canForward).flatMap(any -> asideBecause());
     }

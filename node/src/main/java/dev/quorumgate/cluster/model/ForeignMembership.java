@@ -12,17 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that another cluster has this node as a member. That happens to the first node of a cluster that was created with one node: when
- * it loses its disk and is started with its first flags, it creates a new, empty cluster. Pushes to that one would be missing in the old
- * cluster, so they are refused. Thread-safe.
+ * Detects that another cluster considers this node a member. This happens when the first node of a cluster that began
+ * as a single node loses its disk: restarted with its original flags, it bootstraps a new, empty cluster. Pushes to the
+ * node would be missing from the old cluster, so they are rejected. Thread-safe.
  *
- * <p>A wrong address in the configuration of another cluster must not stop a healthy node. So the other cluster must ask for this node by
- * name, this node must have created its cluster alone and still be the only member, and the refusal ends when the requests end.
+ * <p>A wrong address in another cluster's configuration must not disable a healthy node. Pushes are therefore rejected
+ * only while the other cluster keeps addressing this node by name, and only if this node bootstrapped alone and is
+ * still the only member.
  */
 public final class ForeignMembership {
     private static final Logger logger = LoggerFactory.getLogger(ForeignMembership.class);
 
-    /** The other members send a request each second. */
+    /**
+     * How long pushes are rejected after the last request from the other cluster, whose members poll once per second.
+     */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Member self;
@@ -34,7 +37,9 @@ public final class ForeignMembership {
     private record Request(String clusterId, long atNanos) {}
 
     /**
-     * @param isAlone whether this node began alone and is the only member of its cluster
+     * Creates the detector.
+     *
+     * @param isAlone tests whether this node bootstrapped alone and is still the only member of its cluster
      */
     public ForeignMembership(Member self, BooleanSupplier isAlone, LongSupplier nanoTime) {
         this.self = self;
@@ -56,13 +61,13 @@ public final class ForeignMembership {
         }
     }
 
-    /** Waits until another cluster has asked for this node, but at most {@code timeout}. */
-    @SuppressWarnings("ResultOfMethodCallIgnored") // refusal() has the result, also later
+    /** Blocks until another cluster has addressed this node as its member, or until the timeout elapses. */
+    @SuppressWarnings("ResultOfMethodCallIgnored") // callers get the result from rejectionReason()
     public void await(Duration timeout) throws InterruptedException {
         first.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Why this node must not store anything; empty if it may. */
+    /** Returns why this node must reject writes, or empty if no other cluster currently treats it as a member. */
     public Optional<String> refusal() {
         Request request = latest.get();
         if (request == null) {

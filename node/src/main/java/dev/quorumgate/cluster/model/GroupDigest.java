@@ -2,23 +2,24 @@ package dev.quorumgate.cluster.model;
 
 import java.util.Arrays;
 
-/** The hash of a group. */
+/** A group's key and content hash, used to compare replicas. */
 public final class GroupDigest {
     private final byte[] key;
     private final long hash;
 
     /**
-     * A digest.
+     * Creates a digest.
      *
-     * @param key encoded; the unsigned order of the bytes is that of the keys. The caller must not change the array
-     * @param hash of all stored data of the group
+     * @param key the encoded grouping key, whose unsigned byte order is the key order. The caller must not modify the
+     *     array
+     * @param hash the hash of all stored data of the group
      */
     public GroupDigest(byte[] key, long hash) {
         this.key = key;
         this.hash = hash;
     }
 
-    /** The caller must not change the array. */
+    /** Returns the encoded grouping key. The caller must not modify the array. */
     public byte[] key() {
         return key;
     }
@@ -27,7 +28,6 @@ public final class GroupDigest {
         return hash;
     }
 
-    /** Compares keys only. */
     public int compareKeys(GroupDigest other) {
         return Arrays.compareUnsigned(key, other.key);
     }

@@ -7,51 +7,55 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Divides the heap of a node among all that can grow. The groups get what is left. Each part enforces its share
- * itself: requests wait or are refused, and tables forget their oldest rows.
+ * Divides a node's heap among all components that can grow; the groups get the remainder. Each component enforces its
+ * own budget: requests wait or are rejected, and the replicated tables (trash, OTLP senders and idempotency keys) evict
+ * their oldest rows.
  *
- * @param heapBytes the largest size of the heap
+ * @param heapBytes the maximum heap size
  */
 public record HeapBudgets(long heapBytes) {
-    /** The heap that an empty member of a cluster uses. */
+    /** The heap usage of a cluster member that stores no data. */
     public static final long BASE_BYTES = 18L << 20;
 
-    /** An idempotency key in both its indexes. */
+    /** The heap usage of one idempotency key, including both of its indexes. */
     public static final int KEY_BYTES = 128;
 
     /** The default of {@code --otlp.sender-memory}. */
     private static final long USUAL_SENDER_BYTES = 16L << 20;
 
-    /** A table shrinks to this part of its share before pushes are refused. With no rows at all, it would make totals wrong. */
+    /**
+     * The divisor by which a replicated table's budget shrinks before pushes are rejected. Emptying the tables would
+     * make totals wrong.
+     */
     private static final int TIGHT_PART = 4;
 
     private static final int PARTS = 64;
     private static final long NO_CAP = Long.MAX_VALUE;
 
-    /** A user of the heap, with its share in sixty-fourths, and the size beyond which more would not help it. */
+    /** A heap consumer, with its budget in 64ths of the heap, and a cap beyond which more memory would not help. */
     public enum Part {
-        /** Connections of clients, each with a request that waits for its turn. */
+        /** Client connections, each with one queued request. */
         CONNECTIONS("connections", 7, 192L << 20),
-        /** Request lines and headers beyond their usual size. */
+        /** Request lines and headers that exceed the typical size. */
         HEADERS("long headers", 1, NO_CAP),
-        /** Pushes from their turn until their response. */
+        /** Pushes that have left the queue and have no response yet. */
         PUSHES("pushes in flight", 3, NO_CAP),
-        /** Bodies that have not arrived completely. */
+        /** Partially received request bodies. */
         BODIES("incoming request bodies", 4, NO_CAP),
-        /** Bodies while they are parsed. */
+        /** Request bodies being parsed. */
         PARSING("parsers", 4, NO_CAP),
-        /** Encoded commands that wait for the log. */
+        /** Encoded commands waiting to be appended to the Raft log. */
         COMMANDS("commands", 4, 64L << 20),
-        /** Entries of the Raft log in its cache and on their way. */
+        /** Raft log entries that are cached or being replicated. */
         LOG("the Raft log", 4, 32L << 20),
-        /** Groups that were replaced since RocksDB got its last view. */
+        /** Groups that were replaced since the state was last written to RocksDB. */
         STORE_LAG("unsaved changes", 1, NO_CAP),
         TRASH("the trash", 4, NO_CAP),
         SENDERS("OTLP senders", 5, NO_CAP),
         KEYS("idempotency keys", 2, (long) IdempotencyKeys.KEYS_MAX * KEY_BYTES),
-        /** Rendered blocks of scrapes. */
+        /** Cached blocks of rendered scrape output. */
         SCRAPE_CACHE("the scrape cache", 8, NO_CAP),
-        /** Replaced groups that unfinished responses still hold. */
+        /** Replaced groups that in-progress responses still retain. */
         OLD_VIEWS("slow responses", 4, NO_CAP);
 
         private final String words;
@@ -64,17 +68,18 @@ public record HeapBudgets(long heapBytes) {
             this.bytesMax = bytesMax;
         }
 
-        /** Its name in a sentence. */
         public String words() {
             return words;
         }
 
-        /** Its name as the value of a label. */
+        /** Returns the component's name as a metric label value. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Whether it is free again when its clients have their responses and have left. */
+        /**
+         * Returns whether the component's memory is freed once clients have received their responses and disconnected.
+         */
         public boolean isOfRequests() {
             return switch (this) {
                 case CONNECTIONS, HEADERS, PUSHES, BODIES, PARSING, COMMANDS -> true;
@@ -82,7 +87,7 @@ public record HeapBudgets(long heapBytes) {
             };
         }
 
-        /** Whether it only uses room that is free, and returns it when the heap fills up. */
+        /** Returns whether the component uses only spare memory, and releases it when the heap fills up. */
         public boolean borrows() {
             return this == SCRAPE_CACHE || this == OLD_VIEWS;
         }
@@ -92,12 +97,14 @@ public record HeapBudgets(long heapBytes) {
         return new HeapBudgets(Runtime.getRuntime().maxMemory());
     }
 
-    /** Returns the share of a part. */
     public long bytesOf(Part part) {
         return Math.min(part.bytesMax, heapBytes / PARTS * part.share);
     }
 
-    /** Returns what is left for the groups while all other parts are full. Usually they are not, and the groups may have more. */
+    /**
+     * Returns the memory left for groups if all other components use their full budgets. Typically they do not, and
+     * groups can use more.
+     */
     public long groupBytes() {
         long others = Stream.of(Part.values())
                 .filter(part -> !part.borrows())
@@ -106,36 +113,51 @@ public record HeapBudgets(long heapBytes) {
         return Math.max(0, heapBytes - BASE_BYTES - others);
     }
 
-    /** Returns the memory that one request may take while no other large one is parsed. It borrows what exceeds its share. */
+    /**
+     * Returns the memory that one request may use while no other large request is being parsed. The amount above the
+     * parser budget is borrowed from the rest of the heap.
+     */
     public long parsedAloneBytes() {
         return heapBytes / 2;
     }
 
-    /** Returns the size of the largest body that can be parsed, if its lines are long and repeat their labels. */
+    /**
+     * Returns the size of the largest request body that can be parsed, in the best case of long lines with repeated
+     * labels.
+     */
     public long bodyBytesMax() {
         return parsedAloneBytes() / (ParserMemory.LEAST_BYTES_PER_BYTE + 2);
     }
 
-    /** Returns the size that a packed command may have when it is unpacked. A member holds it twice: as it is stored now, and as it will be. */
+    /**
+     * Returns the maximum uncompressed size of a compressed command. A member holds the data twice: the stored version
+     * and its replacement.
+     */
     public long unpackedBytesMax() {
         return unpackedBytesMax(tables(0, false));
     }
 
-    /** The same for the member that has set this quota, which is also known while that member is down. That is an eighth of its heap, unless it is tight. */
+    /**
+     * Returns the maximum uncompressed command size for the member that set the given quota, which is known even while
+     * that member is down. The result is an eighth of the member's heap, or less under memory pressure.
+     */
     public static long unpackedBytesMax(TableQuota quota) {
         return 2 * quota.trashBytes();
     }
 
-    /** Returns the most that senders may take with this {@code --otlp.sender-memory}. A raised value takes room from the groups. */
+    /**
+     * Returns the memory limit for OTLP senders, given the value of {@code --otlp.sender-memory}. A value above the
+     * default takes memory from the groups.
+     */
     public long senderBytesMax(long flagBytes) {
         return flagBytes > USUAL_SENDER_BYTES ? heapBytes / 4 : bytesOf(Part.SENDERS);
     }
 
     /**
-     * Returns the quota for the replicated tables.
+     * Returns the quota for the trash, OTLP senders and idempotency keys.
      *
      * @param senderFlagBytes the value of {@code --otlp.sender-memory}
-     * @param isTight whether the heap is so full that pushes would be refused next
+     * @param isTight true if the heap is so full that pushes are about to be rejected
      */
     public TableQuota tables(long senderFlagBytes, boolean isTight) {
         int divisor = isTight ? TIGHT_PART : 1;

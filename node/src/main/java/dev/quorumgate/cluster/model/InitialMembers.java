@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The first members of a cluster; sorted by name, never empty, with unique names and addresses. */
+/**
+ * The members that bootstrap a cluster. The list is sorted by name, is never empty, and has unique names and addresses.
+ */
 public record InitialMembers(List<Member> all) {
     public InitialMembers {
         all = all.stream().sorted(Comparator.comparing(Member::name)).toList();
@@ -29,12 +31,11 @@ public record InitialMembers(List<Member> all) {
         return all.stream().filter(member -> member.name().equals(name)).findFirst();
     }
 
-    /** The members other than {@code name}. */
     public List<Member> except(String name) {
         return all.stream().filter(member -> !member.name().equals(name)).toList();
     }
 
-    /** The list as text. It is equal on all nodes that are started with the same members. */
+    /** Returns the member list as a string that is identical on all nodes started with the same members. */
     public String canonical() {
         return all.stream().map(Member::toString).collect(Collectors.joining(","));
     }

@@ -6,16 +6,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A node that was started with {@code --cluster.join} and waits to be added to the cluster.
+ * A node that was started with {@code --cluster.join} and is waiting to be added to the cluster.
  *
- * @param node its id and addresses
- * @param previousId its id before it moved to another address; empty for a node that was not a member before
- * @param isReady whether its Raft server is running, so that it can receive the log
- * @param heardNanos when it last asked to be added, by {@link System#nanoTime}
+ * @param node the node's ID and addresses
+ * @param previousId the node's ID before it moved to another address, or empty if it was not a member before
+ * @param isReady true if the node's Raft server is running and can receive the log
+ * @param heardNanos the {@link System#nanoTime} of the node's last join request
  */
 public record JoiningNode(Member node, Optional<NodeId> previousId, boolean isReady, long heardNanos) {
 
-    /** The command that makes a waiting node a voter, without the name of the program. It replaces a member with the same name or address. */
+    /**
+     * Returns the CLI command, without the program name, that makes a joining node a voter. If a member has the same
+     * name or address, the command replaces that member.
+     */
     public static String commandFor(Member node, List<Member> members) {
         return Stream.concat(
                         members.stream().filter(member -> member.name().equals(node.name())),

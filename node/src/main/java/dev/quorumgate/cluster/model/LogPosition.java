@@ -3,11 +3,11 @@ package dev.quorumgate.cluster.model;
 import java.util.Comparator;
 
 /**
- * A position in a Raft log. The longer of two logs of a cluster, by this order, contains all committed entries of the other
- * one, if it belongs to a member of a majority.
+ * A position in a Raft log, ordered by term and then by index. Among the logs of a quorum, the log that ends at the
+ * highest position contains all committed entries.
  */
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
-    /** Before the first entry. */
+    /** The position before the first log entry. */
     public static final LogPosition START = new LogPosition(0, -1);
 
     private static final Comparator<LogPosition> ORDER =

@@ -5,35 +5,38 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 
 /**
- * A node of a cluster and its addresses. Addresses are {@code host:port}, with brackets around an IPv6 address.
+ * A cluster node and its addresses. Addresses are {@code host:port}, with brackets around an IPv6 address.
  *
- * @param raftAddress where the node listens for Raft
- * @param adminAddress where the node listens for the peer and admin services
+ * @param raftAddress the address of the node's Raft server
+ * @param adminAddress the address of the node's peer and admin services
  */
 public record Member(NodeId id, String raftAddress, String adminAddress) {
     public static final int RAFT_PORT = 9191;
     public static final int ADMIN_PORT = 9192;
 
-    /** A member that a cluster is created with. {@code host} has no brackets. */
+    /** Creates an initial member of a cluster. An IPv6 {@code host} must have no brackets. */
     public Member(String name, String host, int raftPort, int adminPort) {
         this(new NodeId(name, Optional.empty()), address(host, raftPort), address(host, adminPort));
     }
 
     /**
-     * Reads a message.
+     * Converts a protobuf member address.
      *
-     * @throws IllegalArgumentException if its id is invalid
+     * @throws IllegalArgumentException if the node ID is invalid
      */
     public static Member of(MemberAddress message) {
         return new Member(NodeId.of(message.getPeerId()), message.getRaftAddress(), message.getAdminAddress());
     }
 
-    /** The name of a member for which only the host is given. */
+    /** Returns the default name of a member that is specified only by its host. */
     public static String nameOf(String host) {
         return host.replace(':', '-');
     }
 
-    /** Whether a host means "this machine" on every machine. The name of a machine does not, even if it resolves to loopback there. */
+    /**
+     * Returns whether the host is {@code localhost} or a loopback IP address. A machine's host name does not count,
+     * even if it resolves to loopback on that machine.
+     */
     public static boolean isLoopback(String host) {
         return host.matches("(?i)localhost|127\\.[0-9.]+|[0:]*:0*1");
     }
@@ -55,7 +58,7 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
         return id.name();
     }
 
-    /** The host of the Raft address, without brackets. */
+    /** Returns the host of the Raft address, without IPv6 brackets. */
     public String host() {
         return raftAddress.substring(0, raftAddress.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
     }
@@ -72,17 +75,20 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    /** Whether the host alone describes this member, because its name and ports are the defaults. */
+    /** Returns whether the member's name and ports are the defaults, so that the host alone identifies it. */
     public boolean hasDefaults() {
         return name().equals(host()) && raftPort() == RAFT_PORT && adminPort() == ADMIN_PORT;
     }
 
-    /** This member as an operator would type it. */
+    /** Returns this member in its shortest command-line form. */
     public String brief() {
         return hasDefaults() ? host() : toString();
     }
 
-    /** {@code NAME=HOST:RAFTPORT:ADMINPORT}, as in {@code --cluster.initial-members} and {@code member add}. */
+    /**
+     * Returns {@code NAME=HOST:RAFTPORT:ADMINPORT}, the syntax of {@code --cluster.initial-members} and
+     * {@code member add}.
+     */
     @Override
     public String toString() {
         return name() + "=" + raftAddress + ":" + adminAddress.substring(adminAddress.lastIndexOf(':') + 1);

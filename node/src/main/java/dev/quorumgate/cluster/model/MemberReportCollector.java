@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks all members for their reports, for somebody who waits for a page. A member that hangs delays only the first survey: later ones still ask it,
- * but hardly wait until it has answered once more. Thread-safe.
+ * Collects the status reports of all members for interactive clients such as the web UI. An unresponsive member delays
+ * only the first collection: later collections still query the member, but wait only briefly until it has responded
+ * again. Thread-safe.
  */
 public final class MemberReportCollector {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -22,7 +23,7 @@ public final class MemberReportCollector {
         this.asking = asking;
     }
 
-    /** Does not fail; any thread may complete the result. */
+    /** Collects the status reports of the given members. The future never fails, and any thread may complete it. */
     public CompletableFuture<ClusterView> of(ClusterConfiguration members) {
         silent.keySet().removeIf(id -> !members.has(id));
         return ClusterView.gather(members, this::ask, TIMEOUT);

@@ -1,13 +1,17 @@
 package dev.quorumgate.cluster.model;
 
-/** A node does not answer that is needed for a request. */
+/** Thrown if a node that an operation needs does not respond. */
 public final class MemberUnreachableException extends NodeException {
     private static final long serialVersionUID = 1;
 
     private final String name;
     private final String address;
 
-    /** @param reason a sentence about {@code name} at {@code address} */
+    /**
+     * Creates the exception.
+     *
+     * @param reason the complete exception message, which describes the failure of the named node
+     */
     public MemberUnreachableException(String name, String address, String reason) {
         super(reason);
         this.name = name;

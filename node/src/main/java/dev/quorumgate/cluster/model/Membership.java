@@ -4,34 +4,37 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Changes the members of the cluster, on the leader. The caller decides whether a change is safe. Thread-safe. */
+/**
+ * Changes the cluster membership on the leader. The caller is responsible for checking that a change is safe.
+ * Thread-safe.
+ */
 public interface Membership {
-    /** The nodes that wait to be added. Only the leader knows them; empty on other nodes. */
+    /** Returns the nodes that are waiting to be added, or an empty list if this node is not the leader. */
     List<JoiningNode> waiting();
 
     /**
-     * Changes the configuration in one step, and continues if the caller disconnects. Removed members are notified
-     * afterwards. At most one voter may differ, so that each new majority shares a member with each old one.
+     * Changes the configuration in one step, even if the caller disconnects, and then notifies removed members. At most
+     * one voter may differ, so that old and new quorums always overlap.
      *
-     * @param from the configuration that the caller has checked; if it is not current any more, nothing changes
-     * @param to its index has no meaning
-     * @param why for the log: the change and its caller
-     * @return log index of the new configuration; completes exceptionally with {@link NotLeaderException}, {@link
-     *     ChangeInProgressException} if another change is in progress or {@code from} is out of date, {@link
-     *     MemberUnreachableException} if a new member receives nothing, or {@link NodeException} if more than one voter differs,
-     *     or if Raft refuses, with its text
+     * @param from the configuration that the caller has checked; nothing changes if it is no longer current
+     * @param to the new configuration, whose index is ignored
+     * @param why a description of the change and its requester, for logging
+     * @return the log index of the new configuration. Fails with {@link NotLeaderException}, with
+     *     {@link ChangeInProgressException} if another change is in progress or {@code from} is outdated, with
+     *     {@link MemberUnreachableException} if a new member receives no entries, or with {@link NodeException} if more
+     *     than one voter differs or Raft rejects the change (with Raft's message)
      */
     CompletableFuture<Long> change(
             ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress);
 
     /**
-     * The progress of a change.
+     * The progress of a membership change.
      *
-     * @param leaderIndex last log index of the leader; -1 while unknown
-     * @param memberIndex last log index that the new member is known to have; -1 while unknown
+     * @param leaderIndex the leader's last log index, or -1 if unknown
+     * @param memberIndex the last log index that the new member is known to have, or -1 if unknown
      */
     record ChangeProgress(Phase phase, long leaderIndex, long memberIndex) {
-        /** The steps of a change. */
+        /** The phases of a membership change. */
         public enum Phase {
             CATCHING_UP,
             COMMITTING

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.model;
 
 import java.util.List;
 
-/** No leader is known, or no majority confirms it. */
+/** Thrown if no leader is known, or if no quorum confirms the leader. */
 public final class NoQuorumException extends NodeException {
     private static final long serialVersionUID = 1;
 
@@ -10,7 +10,9 @@ public final class NoQuorumException extends NodeException {
     private final transient List<String> silent;
 
     /**
-     * @param silent names of voters that do not answer, as far as known
+     * Creates the exception.
+     *
+     * @param silent the names of the voters that are known to be unreachable
      */
     public NoQuorumException(String message, int voters, List<String> silent) {
         super(message);

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.model;
 
-/** A node cannot do what an operator requested; the message says why. */
+/** Thrown if a node cannot perform an administrative operation. The message gives the reason. */
 public class NodeException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a node reports about itself. The same message goes to other nodes, to the web pages and to operators. The methods here
- * are for its ids, times and optional fields; {@link #message} has the rest.
+ * A node's status report, which is sent to other nodes, the web UI and the CLI. This wrapper provides typed access to
+ * the IDs, times and optional fields of the protobuf {@link #message}.
  */
 public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /**
-     * Checks the ids in the message.
+     * Validates the node IDs in the protobuf message.
      *
-     * @throws IllegalArgumentException if one is invalid
+     * @throws IllegalArgumentException if an ID is invalid
      */
     public NodeReport {
         Stream.of(message.getVotersList(), message.getNonVotersList(), message.getWaitingList())
@@ -32,7 +32,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         message.getFollowersList().forEach(follower -> NodeId.of(follower.getPeerId()));
     }
 
-    /** The node that the report is from. */
+    /** Returns the node that produced this report. */
     public Member self() {
         return Member.of(message.getMember());
     }
@@ -48,7 +48,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return role() != RaftStatus.Role.NONE;
     }
 
-    /** The leader that the node knows. */
+    /** Returns the leader known to the reporting node. */
     public Optional<NodeId> leader() {
         return text(message.getLeader()).map(NodeId::of);
     }
@@ -65,7 +65,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return message.getAppliedIndex();
     }
 
-    /** The configuration that the node knows. */
+    /** Returns the cluster membership known to the reporting node. */
     public ClusterConfiguration configuration() {
         return new ClusterConfiguration(
                 message.getConfigurationIndex(), members(message.getVotersList()), members(message.getNonVotersList()));
@@ -75,7 +75,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return new Disk(message.getDiskFreeBytes(), message.getDiskTotalBytes(), message.getDiskReserveBytes());
     }
 
-    /** The alarms of the node, without those of a kind that this version does not know. */
+    /** Returns the node's alarms, omitting kinds that this version does not know. */
     public List<Alarm> alarms() {
         return message.getAlarmsList().stream()
                 .flatMap(alarm -> Alarm.of(alarm).stream())
@@ -94,22 +94,22 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return message.getStopState();
     }
 
-    /** Whether the node reports that it may stop at any moment. */
+    /** Returns whether the node has or is acquiring permission to stop, and so may stop at any moment. */
     public boolean mayStop() {
         return stopState() == StopState.CLAIMING || stopState() == StopState.PERMITTED;
     }
 
-    /** Why the node is not ready; empty if it is. */
+    /** Returns why the node is not ready, or empty if it reports no reason. */
     public Optional<String> unreadyBecause() {
         return text(message.getUnreadyBecause());
     }
 
-    /** Why the node cannot do its part; empty if it can. */
+    /** Returns why the node is impaired, or empty if it is not. */
     public Optional<String> impairedBecause() {
         return text(message.getImpairedBecause());
     }
 
-    /** The recent fsync latency of its disk; zero if it reports none. */
+    /** Returns the node's recent fsync latency, or zero if the node reports none. */
     public Duration syncLatency() {
         return Duration.ofMillis(message.getSyncMillis());
     }
@@ -118,64 +118,66 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return message.getUnreachableList().contains(member.toString());
     }
 
-    /** Whether the node has yet to store the file of its Pushgateway. */
+    /** Returns whether the node has yet to import its Pushgateway persistence file. */
     public boolean isTakingOver() {
         return message.getTakingOver();
     }
 
-    /** Whether load balancers should send clients to the node. */
+    /** Returns whether load balancers should send clients to the node. */
     public boolean isReady() {
         return !drained() && unreadyBecause().isEmpty();
     }
 
-    /** The time on the node when it answered. */
+    /** Returns the node's wall-clock time when it produced this report. */
     public Instant clock() {
         return Instant.ofEpochSecond(0, message.getClockNanos());
     }
 
-    /** The other members as the leader sees them; empty on a node that does not lead. */
+    /** Returns the replication status of the other members, or an empty list if the node is not the leader. */
     public List<Follower> followers() {
         return message.getFollowersList();
     }
 
-    /** The nodes that wait to be added; empty on a node that does not lead. */
+    /** Returns the nodes that are waiting to be added, or an empty list if the reporting node is not the leader. */
     public List<Member> waiting() {
         return members(message.getWaitingList());
     }
 
-    /** The members that recently asked this node for a report because they know no leader. */
+    /** Returns the members that recently polled the reporting node while they had no leader. */
     public List<NodeId> leaderless() {
         return message.getLeaderlessList().stream().map(NodeId::of).toList();
     }
 
-    /** The highest format of log entries that the node can read. */
+    /** Returns the highest Raft log format that the node can read. */
     public int logFormatMax() {
         return message.getLogFormatMax();
     }
 
-    /** The size of the largest log entry that the node can store; 0 if its version does not report it. */
+    /**
+     * Returns the size of the largest log entry that the node can store, or 0 if its version does not report the limit.
+     */
     public int entryBytesMax() {
         return message.getEntryBytesMax();
     }
 
-    /** The heap of the node; empty if its version does not report it. */
+    /** Returns the node's heap status, or empty if its version does not report the heap. */
     public Optional<Heap> heap() {
         return message.getHeapBytes() <= 0
                 ? Optional.empty()
                 : Optional.of(new Heap(new HeapBudgets(message.getHeapBytes()), message.getHeapIsTight()));
     }
 
-    /** Why the leader refuses pushes; empty if it accepts them, and on a node that does not lead. */
+    /** Returns why the leader rejects pushes, or empty if pushes are accepted or the node is not the leader. */
     public Optional<String> pushesRefusedBecause() {
         return text(message.getPushesRefusedBecause());
     }
 
-    /** Where browsers reach the node; empty if it does not say. */
+    /** Returns the URL of the node's web UI, or empty if the node reports no HTTP or HTTPS URL. */
     public Optional<String> webUrl() {
         return Optional.of(message.getWebUrl()).filter(url -> url.matches("https?://.+"));
     }
 
-    /** The pushes that the node has refused recently, if it was asked for them. */
+    /** Returns the node's recent refused pushes, which a report includes only on request. */
     public List<RefusedPush> refusedPushes() {
         return message.getRefusedPushesList().stream().map(RefusedPush::of).toList();
     }
@@ -196,16 +198,16 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     /**
-     * The space on the disk of the data directory.
+     * The disk space of the data directory.
      *
-     * @param reserveBytes below this the node raises {@link Alarm.Kind#NOSPACE}
+     * @param reserveBytes the free space below which the node raises {@link Alarm.Kind#NOSPACE}
      */
     public record Disk(long freeBytes, long totalBytes, long reserveBytes) {}
 
     /**
-     * The memory of a node.
+     * A node's heap budgets and memory pressure.
      *
-     * @param isTight whether it is so full that the replicated tables should shrink
+     * @param isTight true if the heap is so full that the replicated tables should shrink
      */
     public record Heap(HeapBudgets plan, boolean isTight) {
         public TableQuota tables(long senderBytes) {

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.model;
 
-/** Only the leader can do this, and this node does not lead (any more). */
+/** Thrown if an operation requires the leader, and this node is not, or is no longer, the leader. */
 public final class NotLeaderException extends NodeException {
     private static final long serialVersionUID = 1;
 

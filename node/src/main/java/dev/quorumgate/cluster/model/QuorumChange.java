@@ -8,14 +8,14 @@ import java.util.function.Predicate;
 /**
  * The effect of a membership change on the quorum.
  *
- * @param votersAfter names of the voters after the change
+ * @param votersAfter the names of the voters after the change
  */
 public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String> votersAfter) {
     public QuorumChange {
         votersAfter = List.copyOf(votersAfter);
     }
 
-    /** Compares two configurations. */
+    /** Computes the failure tolerance before and after a membership change. */
     public static QuorumChange of(
             ClusterConfiguration before, ClusterConfiguration after, Predicate<NodeId> isHealthy) {
         return new QuorumChange(
@@ -24,10 +24,10 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
                 after.voters().stream().map(Member::name).toList());
     }
 
-    /** Whether a change is safe. */
+    /** The risk that a membership change poses to the quorum. */
     public enum Verdict {
         SAFE,
-        /** After the change, the next failure would stop the cluster. Before, it would not. */
+        /** The cluster tolerates a voter failure before the change, but not afterwards. */
         ENDANGERS,
         /** The cluster would have no quorum. */
         LOSES
@@ -40,12 +40,12 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
         return after.tolerance() < before.tolerance() && after.tolerance() < 1 ? Verdict.ENDANGERS : Verdict.SAFE;
     }
 
-    /** Whether an operator may force it; a cluster without voters is impossible. */
+    /** Returns whether an operator may force the change, which requires at least one voter to remain. */
     public boolean mayBeForced() {
         return after.voters() > 0;
     }
 
-    /** A hint for the operator about a safe change. */
+    /** Returns advice for the operator if the change increases the voter count to an even number. */
     public Optional<String> note() {
         if (before.voters() == 1 && after.voters() == 2) {
             return Optional.of("from now on losing either voter stops the cluster; add a third voter");

@@ -5,11 +5,11 @@ import java.util.Collection;
 import java.util.function.Predicate;
 
 /**
- * How many voters a cluster can lose.
+ * The failure tolerance of a cluster: how many voters it can lose and still have a quorum.
  *
- * @param healthy voters that answer, are caught up and have free disk space
- * @param full voters that would be healthy if they had free disk space
- * @param tolerance how many more voters can fail before the quorum is lost; negative if it is lost
+ * @param healthy the number of voters that respond, are caught up and have free disk space
+ * @param full the number of voters that would be healthy if they had free disk space
+ * @param tolerance how many more voters can fail without a loss of quorum; negative if the quorum is already lost
  */
 public record QuorumSafety(int voters, int majority, int healthy, int full, int tolerance) {
     public static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy) {
@@ -23,17 +23,19 @@ public record QuorumSafety(int voters, int majority, int healthy, int full, int 
         return new QuorumSafety(voters.size(), majority, healthy, full, healthy - majority);
     }
 
-    /** Whether a majority takes part. Voters with full disks count: they refuse pushes, but are not lost. */
+    /**
+     * Returns whether a quorum of voters is available. Voters with full disks count, because they are still running,
+     * although they reject pushes.
+     */
     public boolean hasMajority() {
         return healthy + full >= majority;
     }
 
-    /** The size of a majority. */
     public static int majorityOf(int voters) {
         return voters / 2 + 1;
     }
 
-    /** A summary for operators. */
+    /** Returns a human-readable summary of the voter counts and the failure tolerance. */
     public String describe() {
         String counts = voters + (voters == 1 ? " voter, " : " voters, ") + healthy + " healthy: ";
         if (tolerance < 0) {

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How far this node has got with its log.
+ * This node's progress in writing and applying its Raft log.
  *
- * @param directory has the log
- * @param awaitedStore the directory of the store, while the apply thread waits for it
+ * @param directory the directory that contains the Raft log
+ * @param awaitedStore the store's directory if the apply thread is waiting for the store, or empty otherwise
  */
 public record RaftProgress(Path directory, Stage written, Stage applied, Optional<Path> awaitedStore) {
-    /** The last log index that a stage has finished, and whether further entries wait for it. */
+    /** The last log index that has been written or applied, and whether more entries are pending. */
     public record Stage(long index, boolean hasWork) {}
 }

@@ -3,13 +3,13 @@ package dev.quorumgate.cluster.model;
 import java.util.Optional;
 
 /**
- * The state of Raft on this node.
+ * This node's Raft state.
  *
- * @param leader name of the leader that the node knows
- * @param commitIndex highest log index that the node knows to be committed
- * @param appliedIndex highest log index in the view of the node
- * @param snapshotIndex log index of the newest snapshot; -1 if there is none
- * @param members the configuration in the log
+ * @param leader the name of the leader, or empty if no leader is known
+ * @param commitIndex the highest log index that the node knows to be committed
+ * @param appliedIndex the highest log index that the node has applied
+ * @param snapshotIndex the log index of the newest snapshot, or -1 without a snapshot
+ * @param members the cluster membership according to the log
  */
 public record RaftStatus(
         Role role,
@@ -25,7 +25,7 @@ public record RaftStatus(
         LEADER,
         FOLLOWER,
         CANDIDATE,
-        /** The node receives the log and has no vote: it was not promoted yet, or waits to be added. */
+        /** The node receives the log but does not vote, because it has not been added or promoted yet. */
         NON_VOTER,
         /** Raft is starting, or has stopped. */
         NONE

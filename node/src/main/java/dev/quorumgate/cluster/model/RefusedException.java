@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.model;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Refused for safety. */
+/** Thrown if an administrative operation is rejected because it is unsafe. */
 public final class RefusedException extends NodeException {
     private static final long serialVersionUID = 1;
 
@@ -12,10 +12,10 @@ public final class RefusedException extends NodeException {
     private final boolean mayBeForced;
 
     /**
-     * A refusal.
+     * Creates the exception.
      *
-     * @param change its effect on the majority; empty if that is not the reason
-     * @param instead what to do instead; empty for nothing
+     * @param change the operation's effect on the quorum, or empty if the quorum is not the reason
+     * @param instead a suggested alternative, or an empty string
      */
     public RefusedException(String message, Optional<QuorumChange> change, String instead, boolean mayBeForced) {
         super(message);
@@ -32,7 +32,7 @@ public final class RefusedException extends NodeException {
         return instead;
     }
 
-    /** Whether it can be forced with the id of the cluster. */
+    /** Returns whether an operator can force the operation by supplying the cluster ID. */
     public boolean mayBeForced() {
         return mayBeForced;
     }

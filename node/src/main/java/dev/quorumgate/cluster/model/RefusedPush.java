@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The latest push to a group that a node has refused with a certain status. Long texts are cut.
+ * The latest push to a group that a node rejected with a given HTTP status. Long strings are truncated.
  *
- * @param node name of that node
- * @param source address of the client
- * @param request method and path
- * @param key empty if it is invalid or very long
- * @param reason the answer to the client, which includes the offending line of a malformed text
- * @param count number of such pushes
+ * @param node the name of the rejecting node
+ * @param source the client's address
+ * @param request the HTTP method and path
+ * @param key the grouping key, or empty if it is invalid or very long
+ * @param reason the error sent to the client, which includes the offending line of a malformed text body
+ * @param count the number of pushes to the group that were rejected with this status
  */
 public record RefusedPush(
         Instant time,
@@ -36,7 +36,7 @@ public record RefusedPush(
         key = key.filter(each -> each.encoded().length <= KEY_BYTES_MAX);
     }
 
-    /** Returns the grouping key with these labels; empty if they are invalid. */
+    /** Returns the grouping key with the given labels, or empty if the labels are invalid. */
     public static Optional<GroupingKey> keyOf(Map<String, String> labels) {
         try {
             return Optional.of(GroupingKey.of(labels));
@@ -45,12 +45,15 @@ public record RefusedPush(
         }
     }
 
-    /** Returns the job; an empty text if it is unknown. */
+    /** Returns the job name, or an empty string if the job is unknown. */
     public String job() {
         return key.map(GroupingKey::job).orElse("");
     }
 
-    /** Returns false if the push may have been stored after all, or a load balancer may have sent it to another node. */
+    /**
+     * Returns whether the push was definitely not stored. After a 503 or 504, it may have been stored anyway, or
+     * retried on another node by a load balancer.
+     */
     public boolean isFinal() {
         return status != 503 && status != 504;
     }

@@ -1,15 +1,15 @@
 package dev.quorumgate.cluster.model;
 
-/** The steps to replace a member that has lost its data, for all messages that recommend them. */
+/** Formats the instructions for replacing a member that has lost its data, which several error messages include. */
 public final class RejoinInstructions {
     private RejoinInstructions() {}
 
-    /** The steps for the node of this name. */
+    /** Returns the instructions for replacing the named node, with a placeholder for the join address. */
     public static String steps(String node) {
         return steps(node, "HOST:ADMINPORT of another member");
     }
 
-    /** The same, if the admin address of another member is known. */
+    /** Returns the instructions for replacing the named node, given the admin address of another member. */
     public static String steps(String node, String member) {
         return "start it with an empty --storage.path, and add --cluster.join=" + member
                 + " to its flags; then run: quorumgate member replace " + node;

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Statistics of Raft on this node, for its metrics.
+ * This node's Raft statistics, which are exported as metrics.
  *
- * @param elections times that this node learned of a new leader since its start, including the first one
- * @param followers the other members as this node sees them; empty unless it leads
- * @param commits log entries that this node proposed as the leader and that were applied
- * @param commitTime sum of the times from the proposal of these entries until they were applied
- * @param longestApply longest time that a log entry has held the apply thread in the last five minutes
- * @param logSyncs writes of the log that the disk has confirmed since the start
- * @param logSyncMedian median of the recent times that the disk took to confirm a write
- * @param logSyncP99 99th percentile of these times
- * @param snapshotMillis Unix time of the newest snapshot; empty if there is none
- * @param storeBytes size of the live store, in memory and on disk; a few seconds old
+ * @param elections the number of new leaders that this node has seen since startup, including the first
+ * @param followers the replication status of the other members, or empty if this node is not the leader
+ * @param commits the number of applied log entries that this node proposed as leader
+ * @param commitTime the total time from proposing to applying those entries
+ * @param longestApply the longest time spent applying one log entry in the last five minutes
+ * @param logSyncs the number of Raft log fsyncs since startup
+ * @param logSyncMedian the median of the recent fsync latencies
+ * @param logSyncP99 the 99th percentile of the recent fsync latencies
+ * @param snapshotMillis the Unix time of the newest snapshot, or empty without a snapshot
+ * @param storeBytes the size of the live store, in memory and on disk; a few seconds old
  */
 public record ReplicationStatistics(
         long elections,

@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Whether this node may be stopped. The other members read that in its report. A permission does not expire, because the
- * operator may use it at any time. Thread-safe.
+ * Tracks whether an operator has permission to stop this node. Other members read the state from this node's status
+ * report. A granted permission never expires, because the operator may stop the node at any later time. Thread-safe.
  */
 public final class StopPermission {
     private final Set<Claim> claims = new HashSet<>();
@@ -24,30 +24,36 @@ public final class StopPermission {
         return queuedUntilNanos - System.nanoTime() > 0 ? StopState.QUEUED : StopState.STAYING;
     }
 
-    /** Records that a client waits for the permission. That expires, because the client may be killed. */
+    /**
+     * Records that a client is waiting for permission to stop this node. The record expires after the given time,
+     * because the client may be killed.
+     */
     public synchronized void queueFor(Duration time) {
         queuedUntilNanos = System.nanoTime() + time.toNanos();
     }
 
-    /** Makes the other members count without this node until the claim is closed. */
+    /**
+     * Starts an attempt to acquire the stop permission. Until the claim is closed, other members do not count this node
+     * towards the quorum.
+     */
     public synchronized Claim claim() {
         Claim claim = new Claim();
         claims.add(claim);
         return claim;
     }
 
-    /** Takes back the permission and all requests for it. */
+    /** Revokes the permission to stop this node, and cancels all pending requests for it. */
     public synchronized void revoke() {
         isGranted = false;
         claims.clear();
         queueFor(Duration.ZERO);
     }
 
-    /** One attempt to get the permission. */
+    /** An attempt to acquire permission to stop this node. */
     public final class Claim implements AutoCloseable {
         private Claim() {}
 
-        /** Turns the claim into the permission. Returns false if it was revoked. */
+        /** Grants permission to stop this node, or returns false if this claim was revoked. */
         public boolean grant() {
             synchronized (StopPermission.this) {
                 boolean isValid = claims.contains(this);

@@ -1,5 +1,5 @@
 /**
- * The types for operators: members, the state of nodes, and the failures of operations on the cluster. Start at
+ * The types for cluster administration: members, node status, and the exceptions of cluster operations. Start at
  * {@link dev.quorumgate.cluster.model.InitialMembers}.
  */
 @NullMarked

@@ -6,29 +6,39 @@ import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeIdentity;
 import java.io.IOException;
 
-/** Answers greetings of starting members, and remembers the data directory of each. Thread-safe. @see InitialBootstrap */
+/**
+ * Responds to the handshakes of starting members, and stores each member's data directory ID (its incarnation).
+ * {@link InitialBootstrap} explains the protocol. Thread-safe.
+ */
 public final class BootstrapHandshake {
     private final NodeIdentity own;
     private final boolean hasBackup;
     private volatile boolean isConfirmed;
 
-    /** @param hasBackup whether a new cluster has to begin with a backup */
+    /**
+     * Creates the handshake handler.
+     *
+     * @param hasBackup true if a new cluster must be restored from a backup
+     */
     public BootstrapHandshake(NodeIdentity own, boolean hasBackup) {
         this.hasBackup = hasBackup;
         this.own = own;
     }
 
-    /** Records that this node takes part in a cluster from now on. */
+    /** Records in the data directory that this node is now a member of the given cluster. */
     void begin(String clusterId) throws IOException {
         own.become(identity -> identity.in(clusterId).founding());
     }
 
-    /** Records that a majority has confirmed that this node is current. */
+    /** Records that a quorum has confirmed that this node is up to date. */
     public void confirmed() {
         isConfirmed = true;
     }
 
-    /** Such a node welcomes no member, because the others would begin an empty cluster. */
+    /**
+     * Returns whether this node has yet to restore its initial backup. Until then it rejects all handshakes, because
+     * the other members would bootstrap an empty cluster.
+     */
     public boolean mustRestore() {
         return hasBackup && !own.get().hasCluster();
     }
@@ -45,7 +55,8 @@ public final class BootstrapHandshake {
                 .setIncarnation(identity.incarnation())
                 .setClusterId(identity.clusterId())
                 .setStage(stage(identity));
-        // Later members have not met the first ones, and none of these starts a new cluster.
+        // A member that joined later has had no handshake with the initial members, none of which may bootstrap a new
+        // cluster.
         boolean cameLater = identity.id().suffix().isPresent();
         boolean hasJoined = identity.origin() == DataDirectory.Identity.Origin.JOINED && identity.founded();
         if (mustRestore() || (!isOfTheSame(caller.getClusterId(), identity) && !hasJoined)) {
@@ -71,16 +82,19 @@ public final class BootstrapHandshake {
         return isConfirmed ? GreetReply.Stage.CONFIRMED : GreetReply.Stage.MEMBER;
     }
 
-    /** an older version on this data directory greets with the id of the cluster */
+    /**
+     * Returns whether the ID in a handshake matches this node's handshake ID, or its cluster ID, which a downgraded
+     * node sends instead.
+     */
     private static boolean isOfTheSame(String greeting, DataDirectory.Identity identity) {
         return greeting.equals(identity.greetingId()) || greeting.equals(identity.clusterId());
     }
 
     /**
-     * Remembers the data directory of a member that answered our greeting.
+     * Stores the data directory ID of a member that responded to this node's handshake.
      *
-     * @throws IOException if it had another data directory before: it has lost that one, and must not be mistaken for the old
-     *     member
+     * @throws IOException if a different ID is already stored: the node has lost its data, and must not be mistaken for
+     *     the original member
      */
     synchronized void remember(GreetReply response) throws IOException {
         String known = own.knownMembers().get(response.getNodeId());

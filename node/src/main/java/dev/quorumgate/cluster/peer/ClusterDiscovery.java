@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Finds out, before a {@link InitialBootstrap}, whether the listed members have a cluster already. One member of it is proof enough. That there is
- * none is only certain when all have answered.
+ * Determines, before the {@link InitialBootstrap}, whether the initial members already form a cluster. One member's
+ * response can prove that a cluster exists, but ruling it out requires responses from all members.
  */
 public final class ClusterDiscovery {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
@@ -29,10 +29,12 @@ public final class ClusterDiscovery {
     }
 
     /**
-     * Returns whether a cluster has begun without this data directory.
+     * Polls the other initial members, and returns whether a cluster was bootstrapped without this node's data
+     * directory.
      *
-     * @param needsWelcome whether to wait also for members that are new but disagree. They may be about to join, or to restore a backup
-     * @param progress called with what it waits for, each time that changes
+     * @param needsWelcome true to keep waiting while a new member rejects the handshake, because it may be about to
+     *     join or to restore a backup
+     * @param progress receives a status message whenever the reason for waiting changes
      */
     public boolean findsCluster(boolean needsWelcome, Consumer<String> progress) throws InterruptedException {
         String reported = "";

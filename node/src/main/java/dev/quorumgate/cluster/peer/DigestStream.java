@@ -11,7 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
 
-/** Sends hashes of groups from one node to another, many in a message, and no faster than they are read. */
+/** Streams group hashes between nodes, in batches and with backpressure. */
 final class DigestStream {
     private static final int GROUPS_AT_A_TIME = 1000;
 

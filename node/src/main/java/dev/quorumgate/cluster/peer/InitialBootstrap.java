@@ -25,13 +25,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The start of a node with a new data directory. Such a node may be new. Or it has lost its disk, and with it its votes and its
- * data; then it must not vote again. It cannot distinguish these cases by itself. So it asks the other first members, and
- * continues when all have answered and none knows it by another data directory.
+ * Bootstraps a node that has a new data directory. The node cannot tell whether it is new or has lost its disk; after
+ * losing its votes and data, it must not vote again. It therefore sends a handshake to the other initial members, and
+ * proceeds once all have responded and none has recorded a different data directory for it.
  *
- * <p>Two members that greet each other first store the id of the other one's data directory. So all members know the same data
- * directories, from which they derive the id of their cluster. A data directory from an earlier cluster of the same members can
- * then not take part. The greetings also reveal differing member lists.
+ * <p>Both sides of a handshake first store each other's data directory ID. All members thus know the same IDs, and
+ * derive the cluster ID from them. This excludes data directories from an earlier cluster with the same members. The
+ * handshake also detects mismatched member lists.
  */
 public final class InitialBootstrap {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
@@ -48,10 +48,10 @@ public final class InitialBootstrap {
     }
 
     /**
-     * Waits until this node may take part, and records that it does.
+     * Blocks until all other initial members have accepted this node, and then records its membership.
      *
-     * @param progress called with what it waits for, each time that changes
-     * @throws IOException if it must not take part; the message says why and what to do
+     * @param progress receives a status message whenever the reason for waiting changes
+     * @throws IOException if this node must not become a member; the message gives the reason and the remedy
      */
     public void await(Consumer<String> progress) throws IOException, InterruptedException {
         String reported = "";
@@ -77,10 +77,10 @@ public final class InitialBootstrap {
     }
 
     /**
-     * Greets the members that have not answered yet, until all have; for a node that takes part.
+     * Repeats the handshake until every other initial member has responded. Called once this node is a member.
      *
-     * @param isFounder whether the member with this name is still the one that the cluster began with
-     * @param trouble called with problems of another member, which detects the same at its start and stops
+     * @param isFounder tests whether the named member is still the node that bootstrapped the cluster
+     * @param trouble receives problems of another member, which detects the same problem at its startup and exits
      */
     public void greetTheRest(Predicate<String> isFounder, Consumer<String> trouble) throws InterruptedException {
         Set<String> answered = new TreeSet<>();
@@ -101,11 +101,11 @@ public final class InitialBootstrap {
     }
 
     /**
-     * For a member that has taken part before: asks the others once whether they know it by this data directory. Absent members
-     * do not delay it.
+     * Asks the other initial members once, at a restart, whether they recognize this node's data directory. Unreachable
+     * members do not block startup.
      *
-     * @param isFounder as in {@link #greetTheRest}
-     * @throws IOException if it must not start; the message says why and what to do
+     * @param isFounder tests whether the named member is still the node that bootstrapped the cluster
+     * @throws IOException if this node must not start; the message gives the reason and the remedy
      */
     public void requireKnown(Predicate<String> isFounder) throws IOException, InterruptedException {
         returnCheck().run(founders(isFounder));
@@ -120,25 +120,29 @@ public final class InitialBootstrap {
     private String clusterId(Map<String, GreetReply> responses) {
         DataDirectory.Identity self = handshake.identity();
         if (self.origin() == DataDirectory.Identity.Origin.RESTORED) {
-            return self.clusterId(); // it is in the snapshot, and 'backup restore' printed it
+            return self.clusterId(); // the snapshot contains this ID, and 'backup restore' printed it
         }
         Optional<GreetReply> member = responses.values().stream()
                 .filter(response -> response.getStage() == GreetReply.Stage.MEMBER
                         || response.getStage() == GreetReply.Stage.CONFIRMED)
                 .findFirst();
         if (member.isPresent()) {
-            return member.get().getClusterId(); // the cluster is running already
+            return member.get().getClusterId(); // the cluster is already running
         }
         if (responses.values().stream()
                 .anyMatch(response -> response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
-            return self.greetingId(); // one of the members has an older version, which knows no other id
+            return self.greetingId(); // a member runs an older version, which supports only this ID
         }
         SortedMap<String, String> directories = new TreeMap<>(Map.of(self.node(), self.incarnation()));
         responses.forEach((name, response) -> directories.put(name, response.getIncarnation()));
         return BootstrapIds.ofDirectories(self.initialMembers(), directories);
     }
 
-    /** @param silent receives each member that does not answer, with the reason */
+    /**
+     * Sends a handshake to the given members in parallel, and returns their responses by member name.
+     *
+     * @param silent receives each unreachable member and the failure reason
+     */
     private Map<String, GreetReply> askAll(List<Member> members, BiConsumer<Member, String> silent)
             throws IOException, InterruptedException {
         Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
@@ -153,7 +157,7 @@ public final class InitialBootstrap {
                     returnCheck().refuseIfContradicted(each.getKey(), response);
                 }
                 if (isOlderVersionInThisCluster(response)) {
-                    continue; // it is asked again, and answers after its upgrade
+                    continue; // retried until the member is upgraded
                 }
                 refuseIfUnwelcome(each.getKey(), response);
                 handshake.remember(response);
@@ -165,7 +169,10 @@ public final class InitialBootstrap {
         return responses;
     }
 
-    /** After a downgrade, a node expects the id of the cluster in a greeting. */
+    /**
+     * Returns whether a downgraded member of this cluster rejected the handshake, because its version expects the
+     * cluster ID in the request.
+     */
     private boolean isOlderVersionInThisCluster(GreetReply response) {
         return handshake.identity().founded()
                 && response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED
@@ -207,7 +214,10 @@ public final class InitialBootstrap {
         return others().stream().filter(member -> isFounder.test(member.name())).toList();
     }
 
-    /** The lists distinguish clusters, unless one was restored from a backup of the other. */
+    /**
+     * Builds the error message for a node that belongs to another cluster. Two clusters have different member lists,
+     * unless one was restored from a backup of the other.
+     */
     private String otherCluster(Member asked, GreetReply response) {
         String there = "'" + response.getNodeId() + "' at " + asked.adminAddress();
         if (response.getInitialMembers().equals(members.canonical())) {

@@ -18,7 +18,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Makes a node join a running cluster. It asks a member every second to be added, until an operator adds it. Used by one thread. */
+/**
+ * Joins this node to a running cluster, by sending a join request to a member every second until an operator adds the
+ * node. Not thread-safe.
+ */
 public final class JoinLoop {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
@@ -33,10 +36,14 @@ public final class JoinLoop {
     private final Set<String> learned = new LinkedHashSet<>();
     private String reported = "";
 
-    /** The version of this node, and the highest formats that it can read. */
+    /** This node's software version, and the highest log and store formats that it can read. */
     public record Software(String version, int logFormatMax, int storeFormatMax) {}
 
-    /** @param addresses admin addresses of some members, {@code host:port} */
+    /**
+     * Creates the loop.
+     *
+     * @param addresses the admin addresses of some members, as {@code host:port}
+     */
     public JoinLoop(List<String> addresses, Member self, Software software, NodeIdentity own, PeerClient client) {
         this.addresses = List.copyOf(addresses);
         this.self = self;
@@ -46,10 +53,11 @@ public final class JoinLoop {
     }
 
     /**
-     * Waits until a member tells the id of the cluster, and stores it.
+     * Blocks until a member responds with the cluster ID, and stores the ID.
      *
-     * @param progress called with what it waits for, each time that changes
-     * @throws IOException if the cluster does not accept this node in its current state; the message says why and what to do
+     * @param progress receives a status message whenever the reason for waiting changes
+     * @throws IOException if the cluster rejects this node in its current state; the message gives the reason and the
+     *     remedy
      */
     public void awaitCluster(Consumer<String> progress) throws IOException, InterruptedException {
         while (own.clusterId().isEmpty()) {
@@ -61,9 +69,9 @@ public final class JoinLoop {
     }
 
     /**
-     * Keeps asking until this node is a member, and records that.
+     * Sends join requests until this node is a member, and then records its membership.
      *
-     * @param isMember whether this node is a member, by the log that it receives
+     * @param isMember tests whether the Raft log received so far makes this node a member
      */
     public void awaitAdmission(BooleanSupplier isMember, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -79,10 +87,10 @@ public final class JoinLoop {
     }
 
     /**
-     * Checks that a node which already belongs to a cluster is to join that cluster and no other one. Continues if no member answers for
-     * a while.
+     * Checks that the join addresses lead to the cluster that this node already belongs to. Skips the check if no
+     * member responds in time.
      *
-     * @throws IOException if it is another cluster
+     * @throws IOException if the addresses lead to another cluster
      */
     public void refuseIfForeign() throws IOException, InterruptedException {
         long end = System.nanoTime() + CHECK_TIMEOUT.toNanos();
@@ -112,7 +120,10 @@ public final class JoinLoop {
         }
     }
 
-    /** The first answer of any member. {@code failures} receives the addresses before it, each with its reason. */
+    /**
+     * Sends a join request to each known address in order, and returns the first usable response. {@code failures}
+     * receives each failed address with the reason.
+     */
     private Optional<JoinReply> askAll(boolean ready, Consumer<String> failures)
             throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(addresses);
@@ -130,7 +141,7 @@ public final class JoinLoop {
                 }
                 failures.accept(address + " (it has no known leader)");
             } catch (ExecutionException e) {
-                // This member does not answer or knows no leader. Another one may.
+                // This member is unreachable or has no leader, so try the next address.
                 failures.accept(address + " (" + CallFailure.explain(e) + ")");
             }
         }

@@ -50,14 +50,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to other nodes. Thread-safe. */
+/** The gRPC client for requests to other nodes. Thread-safe. */
 public final class PeerClient implements PeerLink {
     private static final Duration SIGN_OF_A_DEAD_LINK = Duration.ofSeconds(2);
 
     private final Supplier<String> clusterId;
     private final RpcChannels channels;
 
-    /** @param clusterId id of the cluster of this node; empty while it is unknown */
+    /**
+     * Creates the client.
+     *
+     * @param clusterId supplies this node's cluster ID, or an empty string while the ID is unknown
+     */
     public PeerClient(Supplier<String> clusterId, RpcChannels channels) {
         this.clusterId = clusterId;
         this.channels = channels;
@@ -83,7 +87,7 @@ public final class PeerClient implements PeerLink {
         CompletableFuture<ProposeResult> result =
                 reply.handle((response, failure) -> response == null ? failed(member, failure) : result(response));
         Futures.whenDone(result, (response, failure) -> {
-            // In any case, the batch must not arrive later.
+            // A canceled or failed batch must not be delivered later.
             if (reply.cancel(false) || reply.isCompletedExceptionally()) {
                 channels.dropWrites(member.adminAddress());
             }
@@ -149,21 +153,24 @@ public final class PeerClient implements PeerLink {
         return PortCheck.problem(target, timeout).thenApply(Optional::isEmpty);
     }
 
-    /** Asks another first member whether this node may start. */
+    /** Sends a bootstrap handshake, which asks another initial member whether this node may start. */
     CompletableFuture<GreetReply> greet(String address, GreetRequest request, Duration timeout) {
         return call(address, PeerServiceGrpc.getGreetMethod(), request, timeout);
     }
 
-    /** Asks a node for its report. It answers once it has applied a log index, or shortly before the timeout. */
+    /**
+     * Fetches a node's status report. The node responds once it has applied the given log index, or shortly before the
+     * timeout.
+     */
     public CompletableFuture<NodeReport> report(Member asked, long appliedIndex, Duration timeout) {
         return report(asked, ReportRequest.newBuilder().setAppliedIndex(appliedIndex), timeout);
     }
 
     /**
-     * Asks another member for its report, and tells it whether pushes are refused.
+     * Fetches another member's status report, and notifies the member whether pushes are being rejected.
      *
-     * @param term the term in which this node leads; 0 if it does not
-     * @param leaderless this node, if it knows no leader
+     * @param term this node's term as leader, or 0 if it is not the leader
+     * @param leaderless this node's ID if it knows no leader, or empty otherwise
      */
     public CompletableFuture<NodeReport> reportToLeader(
             Member asked, boolean pushesRefused, long term, Optional<NodeId> leaderless, Duration timeout) {
@@ -171,10 +178,10 @@ public final class PeerClient implements PeerLink {
                 .setPushesRefused(pushesRefused)
                 .setLeaderTerm(term)
                 .setLeaderless(leaderless.map(NodeId::toString).orElse(""));
-        // Without this, a call to a node that has just been restarted would fail at once with the old connection.
+        // Without wait-for-ready, a call to a just-restarted node would fail immediately on the old connection.
         CompletableFuture<NodeReport> response =
                 report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
-        // The name may have moved, even if another node answers at the old address.
+        // The host name may now resolve differently, even if another node responds at the old address.
         Futures.whenDone(
                 response,
                 (report, failure) -> Stream.of(asked.adminAddress(), asked.raftAddress())
@@ -184,15 +191,15 @@ public final class PeerClient implements PeerLink {
         return response;
     }
 
-    /** Sends a member the reason for which this node exits. */
+    /** Notifies a member of the reason why this node is exiting. */
     public CompletableFuture<NodeReport> sendExitReason(Member member, NodeId self, String reason, Duration timeout) {
         return report(
                 member, ReportRequest.newBuilder().setExiting(self.toString()).setExitReason(reason), timeout);
     }
 
     /**
-     * Sends a node the result of a comparison: whether it has the same data as the majority. The node answers with its report. This call
-     * continues when the call that started the comparison is over.
+     * Notifies a node whether its data matches the majority's, and returns the node's status report. The call outlives
+     * the RPC that started the verification.
      */
     public CompletableFuture<NodeReport> sendComparison(Member node, boolean isSame, long index, Duration timeout) {
         ReportRequest.Builder request =
@@ -200,7 +207,7 @@ public final class PeerClient implements PeerLink {
         return reportDetached(node, request, timeout);
     }
 
-    /** Asks a node for its report with the pushes that it has refused. This call outlives its caller, too. */
+    /** Fetches a node's status report, including its refused pushes. The call outlives the caller's gRPC context. */
     public CompletableFuture<NodeReport> reportWithRefusedPushes(Member node, Duration timeout) {
         return reportDetached(node, ReportRequest.newBuilder().setWithRefusedPushes(true), timeout);
     }
@@ -225,7 +232,7 @@ public final class PeerClient implements PeerLink {
                 .thenApply(NodeReport::new);
     }
 
-    /** Asks the leader to append a mark. Returns its log index. */
+    /** Asks the leader to append a barrier entry, and returns the entry's log index. */
     public CompletableFuture<Long> mark(Member leader, Duration timeout) {
         MarkRequest request =
                 MarkRequest.newBuilder().setClusterId(clusterId.get()).build();
@@ -233,7 +240,10 @@ public final class PeerClient implements PeerLink {
                 .thenApply(MarkReply::getIndex);
     }
 
-    /** Asks a node for the hash of each group as of a mark. Each step may block, and fails with {@link UncheckedIOException}. */
+    /**
+     * Streams the hashes of a node's groups as of a barrier entry. The iterator may block, and throws
+     * {@link UncheckedIOException} on failure.
+     */
     public Iterator<GroupDigest> digests(Member asked, long index, Duration timeout) {
         DigestsRequest request = DigestsRequest.newBuilder()
                 .setClusterId(clusterId.get())
@@ -255,7 +265,7 @@ public final class PeerClient implements PeerLink {
         CallOptions options = more.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         call(channels.to(address), method, request, options, reply);
         Futures.whenDone(reply, (response, failure) -> {
-            // on a slow network a short call may just take longer, and a new connection even more
+            // A short timeout may only indicate a slow network, where reconnecting would take even longer.
             if (failure != null
                     && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
                     && timeout.compareTo(SIGN_OF_A_DEAD_LINK) >= 0) {
@@ -265,7 +275,7 @@ public final class PeerClient implements PeerLink {
         return reply;
     }
 
-    /** Makes a call. Canceling {@code reply} cancels it. */
+    /** Starts a unary RPC that completes {@code reply}. Canceling the future cancels the RPC. */
     private static <Q, A> void call(
             Channel channel,
             MethodDescriptor<Q, A> method,
@@ -299,7 +309,10 @@ public final class PeerClient implements PeerLink {
         });
     }
 
-    /** After a refused connection, the leader certainly does not have the batch. After any other failure it may have it. */
+    /**
+     * Maps an RPC failure to a proposal result. If the connection was refused, the leader definitely does not have the
+     * batch. After other network failures, the outcome is unknown.
+     */
     private static ProposeResult failed(Member member, @Nullable Throwable failure) {
         Status status = failure == null ? Status.UNKNOWN : Status.fromThrowable(failure);
         String reason = member.name() + " did not respond: " + status.getCode()

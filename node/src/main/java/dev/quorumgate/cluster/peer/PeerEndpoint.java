@@ -48,7 +48,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of other nodes. */
+/** The gRPC service that handles requests from other nodes. */
 public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase implements Closeable {
     private static final int PROPOSING_THREADS = 4;
     private static final long TIMEOUT_MILLIS_MAX = 60_000;
@@ -64,10 +64,12 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
     private final Semaphore digesting = new Semaphore(DIGESTS_AT_A_TIME);
 
     /**
-     * @param clusterId id of the cluster of this node; empty while it is unknown
-     * @param requests answers all requests but greetings and reports
-     * @param reports provides the report of this node
-     * @param notifications receives what other nodes send with their requests for a report
+     * Creates the service.
+     *
+     * @param clusterId supplies this node's cluster ID, or an empty string while the ID is unknown
+     * @param requests handles all requests except handshakes and status reports
+     * @param reports provides this node's status report
+     * @param notifications receives the notifications that other nodes attach to their report requests
      */
     public PeerEndpoint(
             Supplier<String> clusterId,
@@ -81,7 +83,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         this.reports = reports;
         this.notifications = notifications;
         AtomicInteger number = new AtomicInteger();
-        // The check of a large batch takes long, so it must not happen on a network thread.
+        // Validating a large batch is slow, so it must not run on a network thread.
         this.proposing = Executors.newFixedThreadPool(PROPOSING_THREADS, task -> {
             Thread thread = new Thread(task, "peer-propose-" + number.incrementAndGet());
             thread.setDaemon(true);
@@ -117,7 +119,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                                     ? CompletableFuture.completedFuture(
                                             new ProposeResult.NotAppended("the caller canceled the request"))
                                     : requests.propose(each, request.getMayHandOn() ? timeout : Duration.ZERO),
-                            // if the caller gives up, this node also cancels a forwarded batch
+                            // canceling the call also cancels a forwarded batch
                             Context.currentContextExecutor(proposing));
             Futures.whenDone(
                     proposed, (result, failure) -> answer(observer, result == null ? null : reply(result), failure));
@@ -228,7 +230,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         }
         FlowControlledStream<DigestsReply> out =
                 new FlowControlledStream<>((ServerCallStreamObserver<DigestsReply>) observer);
-        // It blocks while the receiver is slow.
+        // Sending blocks while the receiver is slow.
         Thread thread = new Thread(() -> sendDigests(digests.get(), out), "peer-digests");
         thread.setDaemon(true);
         thread.start();
@@ -242,7 +244,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         }
     }
 
-    /** Slightly less time than the caller has. */
+    /** Returns the time until the current RPC's deadline, less a margin for sending the response. */
     private static Duration timeout() {
         Deadline deadline = Context.current().getDeadline();
         long millis = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS) - RESPONSE_MILLIS;
@@ -263,7 +265,10 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         return true;
     }
 
-    /** Reads a request. If it is invalid, the caller gets the reason. */
+    /**
+     * Returns the result of parsing a request. If the request is invalid, fails the RPC with the reason and returns
+     * empty.
+     */
     private static <T> Optional<T> readable(Supplier<T> reading, StreamObserver<?> observer) {
         try {
             return Optional.of(reading.get());
@@ -282,7 +287,10 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         return !isForAnother(meant, observer);
     }
 
-    /** A node with an empty directory at the address of a lost member must not be taken for that member. */
+    /**
+     * Fails the RPC and returns true if it is addressed to another member. An empty node at a lost member's address
+     * must not be mistaken for that member.
+     */
     private boolean isForAnother(String meant, StreamObserver<?> observer) {
         if (meant.isEmpty() || meant.equals(requests.id().toString())) {
             return false;

@@ -2,20 +2,23 @@ package dev.quorumgate.cluster.peer;
 
 import dev.quorumgate.storage.directory.NodeId;
 
-/** Receives what other nodes send with their requests for a report. Thread-safe. */
+/** Receives the notifications that other nodes attach to their status report requests. Thread-safe. */
 public interface PeerNotifications {
-    /** Receives whether the leader of {@code term} refuses pushes for lack of space. */
+    /** Called when the leader of {@code term} announces whether it rejects pushes for lack of space. */
     void pushesRefused(boolean refused, long term);
 
-    /** The result of a comparison: whether this node has the same data as the majority at a log index. */
+    /**
+     * Called when a replica verification has determined whether this node's data matches the majority's at the given
+     * log index.
+     */
     void compared(boolean isSame, long index);
 
-    /** A member is about to exit because of a fault. */
+    /** Called when a member is about to exit because of a fault. */
     void exits(NodeId member, String reason);
 
-    /** A member that knows no leader has asked this node. */
+    /** Called when a member that knows no leader polls this node. */
     void leaderless(NodeId id);
 
-    /** Receives that a member of another cluster asked for the member {@code peerId} at this node's address. */
+    /** Called when a member of another cluster sends a request for {@code peerId} to this node's address. */
     void askedByAnotherCluster(String clusterId, String peerId);
 }

@@ -18,15 +18,19 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The start of a member that has taken part before. Its data directory may be an old copy, from an earlier cluster of the same
- * members. So it asks the others, once and before Raft starts, whether they know it by this directory.
+ * Checks that a restarting member's data directory is not an old copy from an earlier cluster with the same members.
+ * Before Raft starts, the node asks the other members once whether they recognize the directory.
  *
- * <p>If that cluster has another id, there is no danger, since Ratis keeps the two apart. Then only a member that a majority
- * has confirmed counts: a single node with a wrong directory must not prevent the others from starting. Clusters of the first
- * versions, and clusters that were restored twice from the same backup, can have the same id. Then any contradiction counts.
+ * <p>If the cluster IDs differ, Ratis keeps the clusters apart. Only a quorum-confirmed member can then fail the check,
+ * so that one node with a wrong directory cannot prevent the others from starting. Clusters created by the earliest
+ * versions, or restored twice from the same backup, can share an ID. In that case, a mismatch reported by any member
+ * fails the check.
  */
 final class RejoinCheck {
-    /** A machine that is switched off does not refuse connections, and costs all of this time if no other member answers. */
+    /**
+     * The time to wait for the first handshake response. A powered-off machine does not refuse connections, so it takes
+     * the full timeout unless another member responds.
+     */
     static final Duration FIRST_RESPONSE = Duration.ofSeconds(3);
 
     private static final Duration FURTHER_RESPONSES = Duration.ofMillis(300);
@@ -34,14 +38,15 @@ final class RejoinCheck {
     private final DataDirectory.Identity self;
     private final Function<Member, CompletableFuture<GreetReply>> greeting;
 
-    /** @param greeting greets a member */
     RejoinCheck(DataDirectory.Identity self, Function<Member, CompletableFuture<GreetReply>> greeting) {
         this.self = self;
         this.greeting = greeting;
     }
 
     /**
-     * @throws IOException if the data directory does not belong to the cluster of {@code others}
+     * Sends a handshake to the other members, and checks the responses that arrive in time.
+     *
+     * @throws IOException if the data directory does not belong to their cluster
      */
     void run(List<Member> others) throws IOException, InterruptedException {
         Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
@@ -74,7 +79,7 @@ final class RejoinCheck {
         try {
             future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            // absent or slow members do not delay the start
+            // Unreachable or slow members must not block startup.
         }
     }
 
@@ -82,10 +87,14 @@ final class RejoinCheck {
         return asked.isDone() && !asked.isCompletedExceptionally() ? Optional.of(asked.join()) : Optional.empty();
     }
 
-    /** @throws IOException if {@code other} takes part in a cluster that this data directory does not belong to */
+    /**
+     * Checks a member's handshake response against this node's identity.
+     *
+     * @throws IOException if this data directory does not belong to the member's cluster
+     */
     void refuseIfContradicted(Member other, GreetReply response) throws IOException {
         boolean isConfirmed = response.getStage() == GreetReply.Stage.CONFIRMED;
-        // an older version does not report it; its cluster has the id of the greetings
+        // An older version reports no cluster ID, and uses the handshake ID as its cluster ID.
         String cluster = response.getClusterId().isEmpty() ? self.greetingId() : response.getClusterId();
         boolean isSameId = cluster.equals(self.clusterId());
         boolean knowsAnotherDirectory = response.getVerdict() == GreetReply.Verdict.OTHER_INCARNATION

@@ -4,9 +4,12 @@ import dev.quorumgate.cluster.model.NodeReport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Provides the report of this node. Thread-safe. */
+/** Provides this node's status report. Thread-safe. */
 @FunctionalInterface
 public interface ReportSource {
-    /** The report, when a log index is applied or the time is up. Completes on any thread. */
+    /**
+     * Returns the status report once the given log index is applied or the timeout elapses. Any thread may complete the
+     * future.
+     */
     CompletableFuture<NodeReport> at(long appliedIndex, boolean withRefusedPushes, Duration timeout);
 }

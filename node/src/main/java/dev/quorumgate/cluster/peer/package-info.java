@@ -1,7 +1,7 @@
 /**
- * The calls between the nodes of a cluster outside of Raft, over gRPC: sending a batch to the leader, read indices,
- * terms, and the greeting before a first start. It connects the interfaces of {@code raft} with the generated stubs.
- * Start at {@link dev.quorumgate.cluster.peer.PeerEndpoint} and {@link dev.quorumgate.cluster.peer.PeerClient}.
+ * The gRPC calls between nodes outside of Raft: batch forwarding to the leader, read index and term requests, and the
+ * bootstrap handshake. This package connects the interfaces of {@code raft} to the generated stubs. Start at
+ * {@link dev.quorumgate.cluster.peer.PeerEndpoint} and {@link dev.quorumgate.cluster.peer.PeerClient}.
  */
 @NullMarked
 package dev.quorumgate.cluster.peer;

@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** The hashes of all groups of a view, in the order of their keys, computed one by one. */
+/** Lazily computes the hash of each group in a state view, in key order. */
 final class GroupDigests implements Iterator<GroupDigest> {
     private final StateView view;
     private final Iterator<Leaf<GroupingKey, Group>> leaves;

@@ -20,15 +20,17 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs once a second, on the thread {@code raft-housekeeping}. Updates the store, repeats due snapshots that failed, logs changes of the role and the
- * leader, and reports a fault if Ratis has stopped.
+ * Runs Raft maintenance once per second, on the {@code raft-housekeeping} thread. Updates the store, retries failed
+ * snapshots, logs role and leader changes, and reports a fault if Ratis has stopped.
  */
 final class Housekeeping implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(Housekeeping.class);
 
     private static final int ROUNDS_OUTSIDE_MAX = 30;
 
-    /** Of the pushes to a group in this number of rounds, the store gets only the last one. */
+    /**
+     * The number of housekeeping rounds between store updates. Only a group's latest state in this interval is written.
+     */
     private static final int ROUNDS_PER_WRITE = 5;
 
     private final RatisDivision division;
@@ -45,7 +47,7 @@ final class Housekeeping implements AutoCloseable {
     private long rounds;
     private int roundsOutside;
     private Optional<RaftStatus> logged = Optional.empty();
-    /** When this node lost its leader; null while it knows one. */
+    /** The time at which this node lost its leader, or null while a leader is known. */
     private volatile @Nullable SuspendAwareInstant leaderlessSince;
 
     Housekeeping(
@@ -68,7 +70,7 @@ final class Housekeeping implements AutoCloseable {
         thread.every(1000, this::round);
     }
 
-    /** The time since this node lost its leader, to within a second; zero if it knows one. */
+    /** Returns the time since this node lost its leader, accurate to one second, or zero if a leader is known. */
     Duration leaderless() {
         SuspendAwareInstant since = leaderlessSince;
         return since == null ? Duration.ZERO : since.until(SuspendAwareInstant.now());
@@ -81,7 +83,7 @@ final class Housekeeping implements AutoCloseable {
 
     private void round() {
         if (isWaiting()) {
-            return; // it waits to be added
+            return;
         }
         if (division.isStarting()) {
             checkWhyItWaits();
@@ -89,7 +91,7 @@ final class Housekeeping implements AutoCloseable {
         }
         roundsOutside = 0;
         if (!division.isRunning()) {
-            if (!stateMachine.isClosing()) { // the last run may overlap an orderly stop
+            if (!stateMachine.isClosing()) { // the last round may overlap a clean shutdown
                 removal.report(
                         NodeFaults.Fault.RAFT_STOPPED,
                         "Ratis is not running any more; see the log above for the cause");
@@ -118,8 +120,9 @@ final class Housekeeping implements AutoCloseable {
     }
 
     /**
-     * The log of this member may end with a change that removed it, or with an incomplete change that gave it a vote. Ratis then waits: in the
-     * first case forever, in the second case until there is another leader.
+     * Checks whether this member was removed, and reports a fault if Ratis takes too long to start. Ratis waits forever
+     * if the log ends with the member's removal, and waits for a new leader if the log ends with its incomplete
+     * promotion.
      */
     private void checkWhyItWaits() {
         removal.check();

@@ -55,9 +55,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The Raft part of a node: replicates commands, provides linearizable views and answers other members. Thread-safe. Calls may come
- * before {@link #start}. Commands and reads then wait, as they do during an election. Its only state is
- * whether Raft has been started, and whether it takes part.
+ * The facade for Raft on this node: replicates commands, serves linearizable reads and handles requests from other
+ * members. It tracks only whether Raft has started and whether the node is fenced. Thread-safe.
+ *
+ * <p>Methods may be called before {@link #start}. Commands and reads then wait, as they do during an election.
  */
 public final class RaftNode implements StateReader, PeerRequests, Membership, Closeable {
 
@@ -75,12 +76,13 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     private volatile FencingState participation = FencingState.FULL;
 
     /**
-     * A node that has not been started.
+     * Creates the node without starting Raft.
      *
-     * @param clock timestamps for log entries while this node leads
-     * @param admission what the members can store, for the time in which this node leads
-     * @param afterUnloading frees what readers hold of the old view, before a snapshot from the leader is loaded
-     * @param whyNotStarted the reason for requests that fail because the node was not started in time
+     * @param clock the source of log entry timestamps while this node is the leader
+     * @param admission the write limits that this node enforces as leader
+     * @param afterUnloading releases readers' references to the old state view before a snapshot from the leader is
+     *     loaded
+     * @param whyNotStarted supplies the error message for requests that fail because Raft has not started in time
      */
     public RaftNode(
             RaftSettings settings,
@@ -111,9 +113,9 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     }
 
     /**
-     * Opens the store, replays the log and takes part in elections. A node that waits to be added only receives the log.
+     * Opens the store, replays the log and starts participating in elections. A joining node only receives the log.
      *
-     * @throws IOException if the port is in use, or the data directory is damaged or cannot be read; the message says which
+     * @throws IOException if the port is in use, or the data directory is corrupt or unreadable; the message says which
      */
     public void start(UUID clusterId) throws IOException {
         RunningRaft raft = RunningRaft.start(
@@ -122,18 +124,20 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         started.complete(raft);
     }
 
-    /** Empty before the start. */
     private Optional<RunningRaft> running() {
         return Optional.ofNullable(started.getNow(null));
     }
 
-    /** Makes a call, which fails with {@code failure} before the start. */
+    /** Applies {@code call} if Raft has started. Otherwise, fails with the exception that {@code failure} creates. */
     private <T> CompletableFuture<T> ifRunning(
             Function<RunningRaft, CompletableFuture<T>> call, Function<String, Exception> failure) {
         return running().map(call).orElseGet(() -> CompletableFuture.failedFuture(failure.apply(whyNotStarted.get())));
     }
 
-    /** Waits for the start, and fails with {@code failure} after the timeout. */
+    /**
+     * Returns a future that completes when Raft has started, or fails after the timeout with the exception that
+     * {@code failure} creates.
+     */
     private CompletableFuture<RunningRaft> whenRunning(Duration timeout, Function<String, Exception> failure) {
         return started.isDone()
                 ? started
@@ -143,12 +147,14 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
                                 cause instanceof TimeoutException ? failure.apply(whyNotStarted.get()) : cause));
     }
 
-    /** Whether another cluster has this node as a member. The {@link #commandLog} refuses commands meanwhile. */
+    /**
+     * Returns the detector for another cluster that considers this node a member. The {@link #commandLog} rejects
+     * commands while such a cluster is detected.
+     */
     public ForeignMembership foreignMembership() {
         return foreignMembership;
     }
 
-    /** The log that takes pushes. */
     public CommandLog commandLog() {
         return batcher;
     }
@@ -173,23 +179,26 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return running().map(raft -> raft.barrier.latest()).orElse(StateView.EMPTY);
     }
 
-    /** The state of Raft; empty before the start. */
+    /** Returns this node's Raft state, or empty before Raft has started. */
     public Optional<RaftStatus> status() {
         return running()
                 .map(raft -> raft.division.status(raft.stateMachine.applied().get()));
     }
 
-    /** The statistics of Raft, for metrics; empty before the start. */
+    /** Returns the Raft statistics for metrics, or empty before Raft has started. */
     public Optional<ReplicationStatistics> statistics() {
         return running().map(raft -> raft.statistics(participation().diskWait()));
     }
 
-    /** Empty unless Raft is running. */
+    /** Returns the progress in writing and applying the log, or empty if Raft is not running. */
     public Optional<RaftProgress> progress() {
         return running().filter(raft -> raft.division.isRunning()).map(raft -> raft.progress(settings.storage()));
     }
 
-    /** See {@link dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck}. Blocks. */
+    /**
+     * Runs the blocking {@link dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck}, and returns a description
+     * of any snapshot corruption.
+     */
     public Optional<String> findSnapshotDamage() {
         return running().flatMap(raft -> raft.outgoingSnapshot.findDamage());
     }
@@ -211,15 +220,18 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return settings.self().id();
     }
 
-    /** The leader according to this node, which may be the node itself. */
+    /** Returns the leader known to this node, which may be the node itself. */
     public Optional<Member> leader() {
         return running().flatMap(raft -> raft.division.leaderIfRunning());
     }
 
-    /** As {@link dev.quorumgate.cluster.model.ClusterAdmin#confirmedLeader}. */
+    /**
+     * Returns the leader once a quorum has confirmed its leadership. Fails with {@link NoQuorumException}, or with
+     * {@link NodeException} on a joining node that knows no leader.
+     */
     public CompletableFuture<Member> confirmedLeader(Duration maxWait) {
         if (isJoining() && leader().isEmpty()) {
-            // That says nothing about the cluster.
+            // A joining node without a leader does not indicate a loss of quorum.
             return CompletableFuture.failedFuture(new NodeException(
                     "this node is waiting to be added to a cluster and has no known leader; ask a member"));
         }
@@ -229,7 +241,7 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
                 .thenApply(LeaderLocator.Leader::member);
     }
 
-    /** Whether this node leads. Asks a majority to confirm it. */
+    /** Returns whether a quorum confirms that this node is the leader. */
     public CompletableFuture<Boolean> confirmsLeadership() {
         return readIndex().thenApply(ReadIndexResult.Confirmed.class::isInstance);
     }
@@ -246,7 +258,7 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
             return link.propose(leader.get(), proposal, false, handOnWithin);
         }
         try {
-            // The check unpacks the entry. If this heap has no room for that, the leader refuses the entry anyway.
+            // Validation decompresses the entry. If the entry is too large for this heap, the leader rejects it anyway.
             if (proposal.unpackedBytes()
                     <= Math.max(
                             settings.entryBytesMax(),
@@ -255,7 +267,7 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
             }
         } catch (IOException e) {
             String self = settings.self().name();
-            // Only the leader can say this for sure: it may have a newer version than this node.
+            // Only the leader can declare an entry unreadable, because it may run a newer version than this node.
             return CompletableFuture.completedFuture(
                     leads()
                             ? new ProposeResult.Unreadable(
@@ -269,7 +281,7 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return leader().filter(leader -> leader.id().equals(id())).isPresent();
     }
 
-    /** Proposes a batch that this node has made or checked. */
+    /** Proposes a batch that this node has built or validated to the local Raft server. */
     CompletableFuture<ProposeResult> proposeHere(Proposal proposal) {
         return running()
                 .map(raft -> raft.appender.append(proposal))
@@ -290,10 +302,11 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     }
 
     /**
-     * Takes a snapshot that does not change until it is closed. Blocks; pushes continue except while the snapshot is taken.
+     * Takes a snapshot whose files do not change until the result is closed. Blocks the caller; pushes pause only while
+     * the snapshot is being taken.
      *
-     * @param allowStale whether the newest existing snapshot is sufficient if none can be taken
-     * @throws IOException if there is no snapshot, or the disk refuses access; the message says why
+     * @param allowStale true to fall back to the newest existing snapshot if a new snapshot cannot be taken
+     * @throws IOException if no snapshot is available, or disk access fails; the message gives the reason
      */
     public PinnedSnapshot pinSnapshot(Duration maxWait, boolean allowStale) throws IOException, InterruptedException {
         return running().orElseThrow(() -> new IOException(whyNotStarted.get())).pinSnapshot(maxWait, allowStale);
@@ -304,41 +317,41 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return ifRunning(raft -> raft.markers.append(), NotLeaderException::new);
     }
 
-    /** The highest {@link LogFormat} of the entries that this node has applied. */
+    /** Returns the highest {@link LogFormat} among the entries that this node has applied. */
     public int recordedFormat() {
         return running()
                 .map(raft -> raft.stateMachine.commonFormat().recorded())
                 .orElse(LogFormat.READ_BY_ALL);
     }
 
-    /** Like {@link LogFormatRecorder#record}. */
+    /** Records a raised cluster log format in the Raft log, as described in {@link LogFormatRecorder#record}. */
     public void recordFormat() {
         running().ifPresent(raft -> raft.formatRecorder.record());
     }
 
-    /** If this node leads, asks the members for their formats now instead of within a second. */
+    /** Polls the members for their supported log formats now instead of within a second, if this node is the leader. */
     public void askForFormats() {
         if (leads()) {
             admission.askOthers();
         }
     }
 
-    /** The quota for the tables in the latest entry. */
+    /** Returns the latest log entry's quota for the trash, OTLP senders and idempotency keys. */
     public TableQuota tableQuota() {
         return running().map(raft -> raft.stateMachine.tableQuota()).orElse(TableQuota.UNLIMITED);
     }
 
-    /** The size of the commands that wait for the log. */
+    /** Returns the total size of the commands that are waiting to be appended to the Raft log. */
     public long heldBytes() {
         return batcher.heldBytes();
     }
 
-    /** The view at the last mark; empty if there was none recently. */
+    /** Returns the state view as of the latest barrier entry, or empty if there was no recent barrier entry. */
     public Optional<StateView> marked() {
         return running().flatMap(raft -> raft.stateMachine.marked().get());
     }
 
-    /** Drops the view at the last mark, to free its memory. */
+    /** Releases the state view retained for the latest barrier entry, to free its memory. */
     public void forgetMarked() {
         running().ifPresent(raft -> raft.stateMachine.marked().forget());
     }
@@ -348,14 +361,14 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return marked().filter(view -> view.position().appliedIndex() == index).map(GroupDigests::new);
     }
 
-    /** Whether this node applies a log index before the timeout; completes on any thread. */
+    /** Returns whether this node applies the given log index before the timeout. Any thread may complete the future. */
     public CompletableFuture<Boolean> reached(long index, Duration maxWait) {
         return running()
                 .map(raft -> raft.barrier.reached(index, maxWait))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
-    /** Takes a snapshot, unless the newest one is as new as the state. Returns the log index of the newest one. */
+    /** Takes a snapshot unless the newest snapshot is up to date, and returns the newest snapshot's log index. */
     public CompletableFuture<Long> takeSnapshot(Duration maxWait) {
         return ifRunning(raft -> raft.snapshots.take(maxWait), NodeException::new);
     }
@@ -367,38 +380,40 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return ifRunning(raft -> raft.snapshots.shortenLog(maxWait), NodeException::new);
     }
 
-    /** The size of the largest log entry that this node can store. */
+    /** Returns the size of the largest log entry that this node can store. */
     public int entryBytesMax() {
         return settings.entryBytesMax();
     }
 
-    /** The size of the log since the newest snapshot. */
     public long logBytes() {
         return running()
                 .map(raft -> raft.stateMachine.snapshotWriter().logBytesSinceSnapshot())
                 .orElse(0L);
     }
 
-    /** If this node leads, makes another voter the leader, so that the cluster does not have to wait for an election timeout. */
+    /**
+     * Transfers leadership to another voter if this node is the leader, so that the cluster need not wait for an
+     * election timeout after shutdown.
+     */
     public void transferLeadershipAtStop() {
         running().ifPresent(raft -> raft.leadership.transferAtStop());
     }
 
-    /** Whether this node was added to the cluster and has received the log up to that. */
+    /** Returns whether this node was added to the cluster and has applied the log up to that configuration change. */
     public boolean isMember() {
         return running().filter(RunningRaft::isMember).isPresent();
     }
 
-    /** Whether this node waits to be added to a cluster. */
+    /** Returns whether this node is waiting to be added to a cluster. */
     public boolean isJoining() {
         return settings.joinState() == RaftSettings.JoinState.JOINING && !isMember();
     }
 
-    /** The members that this node knows. */
+    /** Returns the cluster membership known to this node. */
     public ClusterConfiguration configuration() {
         ClusterConfiguration known =
                 running().map(raft -> raft.division.members()).orElse(ClusterConfiguration.NONE);
-        // A node that waits to be added runs Ratis in a group of its own.
+        // A joining node runs Ratis in a group that contains only itself.
         boolean isWaiting = known.index() < 0 && settings.joinState() == RaftSettings.JoinState.JOINING;
         return isWaiting ? ClusterConfiguration.NONE : known;
     }
@@ -417,12 +432,18 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return ifRunning(raft -> raft.membership.change(from, to, why, progress), NotLeaderException::new);
     }
 
-    /** Like {@link dev.quorumgate.cluster.model.ClusterAdmin#transferLeadership}. */
+    /**
+     * Transfers leadership to the given voter, as specified by
+     * {@link dev.quorumgate.cluster.model.ClusterAdmin#transferLeadership}.
+     */
     public CompletableFuture<Member> transferLeadership(NodeId to, Duration maxWait) {
         return ifRunning(raft -> raft.leadership.transfer(to, maxWait), NotLeaderException::new);
     }
 
-    /** Like {@link dev.quorumgate.cluster.model.ClusterAdmin#stepDown}. */
+    /**
+     * Gives up leadership to trigger an election, as specified by
+     * {@link dev.quorumgate.cluster.model.ClusterAdmin#stepDown}.
+     */
     public CompletableFuture<Member> stepDown(Duration maxWait) {
         return ifRunning(raft -> raft.leadership.stepDown(maxWait), NotLeaderException::new);
     }
@@ -442,12 +463,15 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return running().flatMap(raft -> raft.division.isMember(id));
     }
 
-    /** Closes the store while other threads may still use it; for a process that is about to end because of a failure. */
+    /**
+     * Closes the store, even if other threads are still using it. Intended for a process that is about to exit after a
+     * failure.
+     */
     public void closeStore() {
         running().ifPresent(RunningRaft::closeStore);
     }
 
-    /** Fails the waiting requests and stops. */
+    /** Fails all pending requests and stops Raft. */
     @Override
     public void close() throws IOException {
         batcher.close();

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts Ratis with the data directory. */
+/** Checks the Raft files in the data directory, and starts the Ratis server as a voter or as a listener (non-voter). */
 final class RatisStarter {
     private static final Logger logger = LoggerFactory.getLogger(RatisStarter.class);
 
@@ -68,11 +68,11 @@ final class RatisStarter {
         this.stateMachines = stateMachines;
         this.clusterId = clusterId;
         this.settings = settings;
-        // The log may have entries from a time with a higher limit. Ratis counts the length and the checksum as well.
+        // The log may contain entries written under a higher limit. Ratis also counts the length and checksum fields.
         this.entryBytesMax = Math.max(settings.entryBytesMax(), largestEntryBytes + FRAME_BYTES_MAX);
     }
 
-    /** A running server and its state machine. */
+    /** A running Ratis server and its state machine. */
     record Started(RaftServer server, GroupStateMachine stateMachine, VotingPeriod voting) {
         void close() throws IOException {
             stateMachine.expectClose();
@@ -80,7 +80,10 @@ final class RatisStarter {
         }
     }
 
-    /** The log of a server that is created after its port; it is empty until then. */
+    /**
+     * Exposes the local log indexes to the Raft port filter, which is created before the server. The log appears empty
+     * until the server is set.
+     */
     private static final class OwnLog implements AppendReplyInterceptor.Log {
         private final RaftGroupId groupId;
         private final GroupStateMachine stateMachine;
@@ -108,14 +111,18 @@ final class RatisStarter {
                         ? -1
                         : wanted.applyAsLong(started.getDivision(groupId).getRaftLog());
             } catch (IOException e) {
-                return -1; // it was stopped
+                return -1; // the server has stopped
             }
         }
     }
 
     /**
-     * @param stateMachines creates one for each server, because a node that joins may have to start more than one
-     * @throws IOException if the port is in use, or the data directory is damaged or refuses access; the message says which
+     * Checks the Raft log, repairs its metadata if necessary, and starts the Ratis server.
+     *
+     * @param stateMachines creates a state machine for each server, because a joining node may have to restart the
+     *     server
+     * @throws IOException if the port is in use, or the data directory is corrupt or inaccessible; the message says
+     *     which
      */
     static Started start(
             UUID clusterId,
@@ -146,14 +153,14 @@ final class RatisStarter {
         boolean isOutside = start.isOutside(started.server());
         started.close();
         if (isOutside && settings.joinState() == RaftSettings.JoinState.JOINING) {
-            // An earlier attempt to add this node was canceled, so its log names only other members. With that log
-            // Ratis would wait and never become a voter. Deleting it is safe: no leader counts this node before the
-            // entry that adds it, which the log does not have.
+            // An earlier attempt to add this node was canceled, so its log lists only other members, and Ratis would
+            // never make it a voter. Deleting the log is safe: no leader counts this node before the entry that adds
+            // it, and the log lacks that entry.
             logger.info("discarding data that this node received before it became a member");
             start.deleteLog();
             return start.once(RatisProperties.ofListener(settings, start.entryBytesMax));
         }
-        return start.once(RatisProperties.of(settings, start.entryBytesMax)); // the end of the log gives it a vote
+        return start.once(RatisProperties.of(settings, start.entryBytesMax)); // the log tail makes it a voter
     }
 
     private Started once(RaftProperties properties) throws IOException {
@@ -189,12 +196,12 @@ final class RatisStarter {
     }
 
     /**
-     * The members for Ratis until its log or its copy of the configuration has them. For a node that joins, that is only the node itself as a
-     * listener, which neither votes nor asks for votes. Without any members, Ratis would leave the server in a state in which it can never become
-     * a voter.
+     * Returns the peers that Ratis uses until it reads a configuration from its log or metadata. A joining node gets
+     * only itself as a listener, which neither votes nor requests votes. With no peers at all, the server could never
+     * become a voter.
      *
-     * <p>Ratis 3.3.0 also returns to these members after a snapshot, until the log reaches the configuration that came with it. So a founder gets
-     * the stored ones: it may have begun alone.
+     * <p>Ratis 3.3.0 also reverts to these peers after a snapshot, until the log reaches the snapshot's configuration.
+     * An initial member therefore gets the stored configuration, because it may have bootstrapped alone.
      */
     private List<RaftPeer> initialPeers() throws IOException {
         if (settings.founders().isEmpty()) {
@@ -207,7 +214,7 @@ final class RatisStarter {
                 .toList();
     }
 
-    /** Whether this node has a vote from the start, as far as that is known before. */
+    /** Returns whether this node is a voter, as far as is known before Ratis reads the log. */
     private boolean mayVote() throws IOException {
         return settings.founders().isPresent()
                 || settings.joinState() == RaftSettings.JoinState.MOVING
@@ -221,7 +228,7 @@ final class RatisStarter {
         return info.getLifeCycleState() == LifeCycle.State.RUNNING && info.isListener();
     }
 
-    /** Whether the log has a configuration without this node. */
+    /** Returns whether the configuration in the Raft log excludes this node. */
     private boolean isOutside(RaftServer server) throws IOException {
         return server.getDivision(groupId())
                         .getRaftConf()
@@ -229,7 +236,10 @@ final class RatisStarter {
                 == null;
     }
 
-    /** Without this check, Ratis would wait forever for the missing entries, and vote. */
+    /**
+     * Fails if entries are missing between the snapshot and the log. Ratis would otherwise wait for them forever, and
+     * still vote.
+     */
     private void requireNoGap(RaftServer.Division division, GroupStateMachine stateMachine) throws IOException {
         long begin = division.getRaftLog().getStartIndex();
         if (begin > stateMachine.applied().get() + 1) {
@@ -239,7 +249,7 @@ final class RatisStarter {
         }
     }
 
-    /** Finds the message of a failed start, which Ratis wraps several times. */
+    /** Extracts the message of a startup failure, which Ratis wraps in several exceptions. */
     private IOException exception(Throwable failure) {
         Throwable deepest = failure;
         for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -256,7 +266,7 @@ final class RatisStarter {
     private void deleteLog() throws IOException {
         Path group = DataLayout.group(settings.storage(), clusterId.toString());
         new AppliedIndexFile(group).allowEmptyLog();
-        // This is deleted first: a configuration without a log and a snapshot would look like lost data.
+        // Delete the configuration first: without a log and a snapshot, it would look like data loss.
         StoredConfiguration.delete(group);
         WorkingCopy.delete(DataLayout.snapshots(group));
         try (Stream<Path> files = Files.list(DataLayout.current(group))) {

@@ -52,15 +52,17 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running Ratis server and the objects that work with it. Thread-safe. */
+/** Owns a running Ratis server and the components that depend on it. Thread-safe. */
 final class RunningRaft implements Closeable {
-    /** How long a voter may take to return its term. */
+    /** The timeout for requesting a voter's current term. */
     private static final Duration TERM_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long a new connection may take; two thirds of a second on the slowest supported networks. */
+    /** The connection timeout. Connecting takes two thirds of a second on the slowest supported networks. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Enough for several elections on ordinary networks. */
+    /**
+     * How long the shortened election timeout applies after startup: enough for several elections on typical networks.
+     */
     private static final long QUICK_START_MILLIS = 1500;
 
     private static final long ADDRESS_CHECK_MILLIS = 1000;
@@ -139,7 +141,7 @@ final class RunningRaft implements Closeable {
         removal.begin(division);
     }
 
-    /** Starts to take part in a cluster. */
+    /** Starts the Ratis server and the components that depend on it. */
     static RunningRaft start(
             UUID clusterId,
             RaftSettings settings,
@@ -174,7 +176,10 @@ final class RunningRaft implements Closeable {
                 stateMachine.snapshotWriter().awaitedStore());
     }
 
-    /** Ratis measures only finished writes, so a disk that hangs would look fast without {@code diskWait}. */
+    /**
+     * Returns the Raft statistics, with {@code diskWait} as a lower bound on the p99 fsync latency. Ratis measures only
+     * completed writes, so a hung disk would otherwise look fast.
+     */
     ReplicationStatistics statistics(Duration diskWait) {
         LogSyncTimes syncs = division.logSyncTimes();
         return new ReplicationStatistics(
@@ -190,7 +195,10 @@ final class RunningRaft implements Closeable {
                 stateMachine.snapshotWriter().storeBytes());
     }
 
-    /** Like {@link RaftNode#pinSnapshot}. */
+    /**
+     * Takes a snapshot whose files do not change until the result is closed, as specified by
+     * {@link RaftNode#pinSnapshot}.
+     */
     PinnedSnapshot pinSnapshot(Duration timeout, boolean allowStale) throws IOException, InterruptedException {
         try {
             snapshots.take(timeout).get();
@@ -207,14 +215,16 @@ final class RunningRaft implements Closeable {
         return stateMachine.pins().pin();
     }
 
-    /** Whether the configuration in the log includes this node, and this node has applied everything up to it. */
+    /**
+     * Returns whether this node is in the log's configuration, and has applied all entries up to that configuration.
+     */
     boolean isMember() {
         return division.isRunning()
                 && division.isMember()
                 && stateMachine.applied().get() >= division.members().index();
     }
 
-    /** Answers a node that wants to be added, or forwards its request to the leader. */
+    /** Handles a join request if this node is the leader, and otherwise forwards the request to the leader. */
     CompletableFuture<JoinReply> join(JoinRequest request) {
         Optional<Member> leader = division.leaderIfRunning();
         if (division.isReadyLeader()) {

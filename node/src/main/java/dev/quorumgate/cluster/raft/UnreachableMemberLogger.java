@@ -9,11 +9,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs on the leader when a member stops answering, and when it is back. For one thread. */
+/** Logs, on the leader, when a member stops responding and when it recovers. Not thread-safe. */
 final class UnreachableMemberLogger {
     private static final Logger logger = LoggerFactory.getLogger(UnreachableMemberLogger.class);
 
-    /** A short pause of a member is no reason for a warning. */
+    /**
+     * The number of election timeouts without a response before a warning is logged, so that short pauses are ignored.
+     */
     private static final int ELECTION_TIMEOUTS = 5;
 
     private final Duration timeout;
@@ -23,7 +25,11 @@ final class UnreachableMemberLogger {
         this.timeout = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
     }
 
-    /** @param followers empty unless this node leads */
+    /**
+     * Logs each follower that has become unreachable or has recovered since the last call.
+     *
+     * @param followers the status of each follower, or empty if this node is not the leader
+     */
     void check(List<Follower> followers) {
         silent.retainAll(followers.stream().map(Follower::getPeerId).toList());
         for (Follower follower : followers) {
