@@ -24,25 +24,35 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Decides which failures of a job still count. A check is judged by its own last run. Only a one-off depends on other checks. For one use. */
+/**
+ * Finds the unresolved failures among a job's checks. A check's state follows from its last run, except that newer
+ * checks can supersede a failed one-off. Single-use.
+ */
 final class ActiveFailures {
 
     private static final int RECENT_RUNS = 10;
     private static final int RELAPSES_MIN = 3;
 
-    /** This many good runs in a row end the warning about relapses. */
+    /** The number of consecutive successful runs that clears the flapping alert. */
     private static final int RECOVERY_RUNS = 3;
 
     private final Map<CheckRuns.Family, List<CheckRuns>> families;
     private final Map<List<?>, Neighbours> neighbours = new HashMap<>();
     private final Set<CheckRuns> superseded = new HashSet<>();
 
-    /** A failure that counts, and whether new groups can end it. */
+    /**
+     * An unresolved failure of a check.
+     *
+     * @param isOneOff true if successful runs of new groups can clear the failure
+     */
     record Failure(FailureCause fault, RunResult.Source source, boolean isOneOff) {}
 
-    /** The first report of a group or a host. */
+    /** The first run that a group or host has reported. */
     private record Arrival(GroupingKey key, long timeNanos) {
-        /** The hosts of a new fleet are new too, but they arrive together. */
+        /**
+         * Returns whether this report belongs to a later job run than {@code other}. Being newer is not enough, because
+         * the hosts of a new fleet all report within one run.
+         */
         boolean isOfALaterRunThan(Arrival other, long gapNanos) {
             return timeNanos > other.timeNanos
                     && (timeNanos - other.timeNanos >= gapNanos
@@ -51,9 +61,9 @@ final class ActiveFailures {
     }
 
     /**
-     * What the checks of a family say about the one-offs among them.
+     * The results of related checks that determine whether a failed one-off is still failing.
      *
-     * @param secondNewest the earlier one of the last two good runs of new groups
+     * @param secondNewest the earlier of the last two successful runs of new groups
      */
     private record Neighbours(Optional<Arrival> secondNewest, int failuresInARow) {}
 
@@ -61,7 +71,10 @@ final class ActiveFailures {
         this.families = checks.stream().allMatch(CheckRuns::isCalm) ? Map.of() : CheckRuns.byFamily(checks);
     }
 
-    /** Returns the latest failure that no later run of the check has ended, whatever {@code fail_after} and other checks say. */
+    /**
+     * Returns the check's latest failure that no later run of the check has cleared, ignoring {@code fail_after} and
+     * other checks.
+     */
     static Optional<FailureCause> last(CheckRuns check) {
         return failedSeries(check).stream()
                 .flatMap(runs -> Stream.ofNullable(runs.get(runs.size() - 1).fault()))
@@ -83,7 +96,7 @@ final class ActiveFailures {
         return Optional.ofNullable(latest);
     }
 
-    /** Returns whether {@link #of} has dismissed a failure of this check, because newer one-offs have succeeded. */
+    /** Returns whether {@link #of} has dismissed a failure of the check because newer one-offs have succeeded. */
     boolean isSuperseded(CheckRuns check) {
         return superseded.contains(check);
     }
@@ -136,7 +149,10 @@ final class ActiveFailures {
                 .toList();
     }
 
-    /** Returns how often a check has failed lately, if it does so again and again. */
+    /**
+     * Returns the check's recent failure count if the check is flapping, that is, alternating between failure and
+     * success.
+     */
     static Optional<Job.Flaky> flaky(CheckRuns check) {
         for (List<RunResult> runs :
                 check.policy().failAfter() == 1 ? failedSeries(check) : List.<List<RunResult>>of()) {
@@ -165,7 +181,9 @@ final class ActiveFailures {
         return !number.isEmpty() && number.equals(policy.runNumber(later.key()));
     }
 
-    /** Like {@link #allFailedSeries}, but empty if the latest groups alone show that the check has recovered. */
+    /**
+     * Returns {@link #allFailedSeries}, or an empty list if the latest groups alone show that the check has recovered.
+     */
     private static List<List<RunResult>> failedSeries(CheckRuns check) {
         if (check.isCalm()) {
             return List.of();
@@ -180,7 +198,10 @@ final class ActiveFailures {
         return runs.stream().skip(Math.max(0, runs.size() - RECOVERY_RUNS)).noneMatch(RunResult::isFailure);
     }
 
-    /** Returns the runs of each source that has had a failure. Processes of several hosts share a group, so each host has its own list. */
+    /**
+     * Returns the run history of each result source (such as pings) that has had a failure. OTLP processes on several
+     * hosts share a group, so each host gets a separate history.
+     */
     private static List<List<RunResult>> allFailedSeries(CheckRuns check) {
         Set<RunResult.Source> failed = EnumSet.noneOf(RunResult.Source.class);
         for (RunResult each : check.reports()) {
@@ -192,7 +213,8 @@ final class ActiveFailures {
         for (RunResult.Source source : failed) {
             List<RunResult> reports = new ArrayList<>(check.reports());
             reports.removeIf(each -> each.source() != source || !each.counts());
-            // A process from before format 9 or from a backup has no host, so any later one follows it.
+            // A process recorded before log format 9 or restored from a backup has no host, so any later process
+            // supersedes it.
             long lastWithHost = reports.stream()
                     .filter(each -> !hostOf(each, check).isEmpty())
                     .mapToLong(RunResult::beginNanos)
@@ -205,19 +227,20 @@ final class ActiveFailures {
         return series;
     }
 
-    /** A container runs for as long as it exists. So a replica that lives beside a failed one is no retry, until it has reported twice. */
+    /**
+     * Extends each result's start back to the previous report of the same container, because a container runs for as
+     * long as it exists. A healthy replica therefore overlaps a failed replica, and does not count as its retry until
+     * it has reported twice.
+     */
     private static List<RunResult> sideBySide(List<RunResult> reports, CheckRuns check) {
         if (!check.check().hasContainers()) {
             return reports;
         }
         Map<GroupingKey, Long> previous = new HashMap<>();
-        for (GroupRuns each : check.check().groups()) {
-            // A good push leaves no record, but the one before the last came at most this early.
-            long pause = TimeUnit.SECONDS.toNanos(each.group().pace().longestPauseSeconds() + 1);
-            if (!each.group().pace().isEmpty()) {
-                previous.put(
-                        each.key(),
-                        Math.max(each.group().pace().firstNanos(), each.group().lastRunNanos() - pause));
+        for (GroupRuns runs : check.check().groups()) {
+            // Successful pushes are not recorded, but the longest gap gives the earliest possible time of the previous
+            // push.
+            long pause = TimeUnit.SECONDS.toNanos(runs.group().pace().longestPauseSeconds() + 1); if (!runs.group().pace().isEmpty()) { previous.put(runs.key(), Math.max(runs.group().pace().firstNanos(), runs.group().lastRunNanos() - pause));
             }
         }
         List<RunResult> widened = new ArrayList<>();

@@ -12,9 +12,15 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The labels by which people route and silence the alerts about a group: its own, and those of a rule. */
+/**
+ * Builds the labels that are used to route and silence a group's alerts, from the grouping labels and the matching
+ * rule's {@code labels}.
+ */
 public final class AlertLabels {
-    /** The scrape or the alert sets these. A grouping label of such a name gets the prefix {@code pushed_}. */
+    /**
+     * Label names that the scrape or the alert itself sets. A grouping label with a reserved name gets the prefix
+     * {@code pushed_}.
+     */
     public static final List<String> TAKEN =
             List.of("job", "instance", "pod", "node", "cause", "reason", "problem_id", "alertname");
 
@@ -25,7 +31,7 @@ public final class AlertLabels {
 
     private AlertLabels() {}
 
-    /** Returns whether a rule may set a label of this name. */
+    /** Returns whether a rule may set an alert label with the given name. */
     public static boolean isFree(String name) {
         return NameRules.LEGACY.allowsLabel(name)
                 && name.length() <= LENGTH_MAX
@@ -35,10 +41,10 @@ public final class AlertLabels {
     }
 
     /**
-     * Returns the labels, of which those of the rule win.
+     * Returns the alert labels for a group. The rule's labels override the grouping labels.
      *
-     * @param subject the labels of the group that belong into the alert
-     * @param isLearned whether the alert rests on a learned interval, which may be wrong
+     * @param subject the grouping labels to include in the alert
+     * @param isLearned true if the alert is based on a learned interval, which may be wrong
      */
     static SortedMap<String, String> of(List<Label> subject, GroupingKey group, Rules rules, boolean isLearned) {
         SortedMap<String, String> labels = new TreeMap<>();
@@ -57,7 +63,7 @@ public final class AlertLabels {
         rules.first(group, Rule::labels, SelectorMatcher.DIRECT)
                 .orElse(List.of())
                 .forEach(label -> labels.put(label.name(), label.value()));
-        // The severity beside a schedule is meant for that schedule, which another group has met.
+        // A severity in the same rule as a schedule applies only to that schedule, which another group has satisfied.
         if (isLearned && rules.positionOf(group, Rule::timing) == rules.positionOf(group, Rule::labels)) {
             labels.put("severity", "info");
         }

@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The groups that share an address.
+ * One separately monitored host, environment or shard of a job, made up of the groups that share a {@link CheckKey}.
  *
- * @param stated the settings of its pings, or else those of its job
- * @param groups the one that has reported last is the last one
+ * @param stated the settings sent with the check's pings, or else the job-wide settings
+ * @param groups the check's groups, ordered by their latest report, oldest first
  */
 record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, List<GroupRuns> groups) {
-    /** Adds up the settings of the groups, on top of those that format 8 has stored for the whole job. */
+    /** Creates a check by merging its groups' ping settings over the job-wide settings stored by log format 8. */
     static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.Description> ofJob, JobPolicyFactory rules) {
         Optional<Job.Description> stated = ofJob;
         JobSettings settings = ofJob.map(Job.Description::settings).orElse(JobSettings.NONE);
@@ -30,13 +30,13 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
                 continue;
             }
             previous = each.facts().stated();
-            PingSettings own = each.group().runs().stated().orElseThrow();
-            JobSettings next = settings.with(own.settings());
+            PingSettings sent = each.group().runs().stated().orElseThrow();
+JobSettings next = settings.with(sent.settings());
             if (!next.equals(settings)) {
                 settings = next;
                 stated = next.equals(JobSettings.NONE)
                         ? Optional.empty()
-                        : Optional.of(new Job.Description(next, each.key(), own.source(), own.sinceNanos()));
+                        : Optional.of(new Job.Description(next, each.key(), sent.source(), sent.sinceNanos()));
             }
         }
         List<GroupRuns> sorted = new ArrayList<>(groups);
@@ -50,7 +50,7 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
                 sorted);
     }
 
-    /** Returns the groups that have stated settings, in the order in which they last did. */
+    /** Returns the groups that have ping settings, ordered by when they last sent them, oldest first. */
     static List<GroupRuns> stating(List<GroupRuns> groups) {
         List<GroupRuns> stating = new ArrayList<>();
         for (GroupRuns each : groups) {
@@ -68,7 +68,9 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
         return groups.get(groups.size() - 1);
     }
 
-    /** Returns whether it has several groups with generated names. */
+    /**
+     * Returns whether automatic grouping has merged several groups with generated names, such as pods, into this check.
+     */
     boolean hasContainers() {
         return groups.size() > 1 && policy.isAutomatic();
     }
@@ -91,7 +93,10 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
         return groups.stream().anyMatch(each -> each.presence() == presence);
     }
 
-    /** Returns false if it has ended with the deletion of its groups. Its runs may still count for other checks. */
+    /**
+     * Returns whether the check is still monitored, which can end when its groups are deleted. The runs of a deleted
+     * check may still count for other checks.
+     */
     boolean exists() {
         for (GroupRuns each : groups) {
             boolean isOwnSchedule = policy.origin() == Job.Origin.RULE
@@ -103,7 +108,7 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
         return false;
     }
 
-    /** Returns the labels of the address that have no star. Alerts are routed by them. */
+    /** Returns the check key's labels that contain no wildcard, which are used to route alerts. */
     List<Label> lastingLabels() {
         List<Label> labels = new ArrayList<>(key.labels().labels());
         labels.retainAll(latest().key().labels());

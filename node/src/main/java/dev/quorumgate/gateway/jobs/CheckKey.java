@@ -4,7 +4,10 @@ import dev.quorumgate.gateway.address.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.util.Collection;
 
-/** The address of a check: a grouping key without the parts that change from run to run. It depends on no history and no clock. */
+/**
+ * Identifies a check: a grouping key without the parts that change from run to run. The key depends on neither run
+ * history nor the clock.
+ */
 record CheckKey(GroupingKey labels) {
     static CheckKey of(GroupingKey key, JobPolicy policy) {
         return policy.runLabels()
@@ -16,7 +19,10 @@ record CheckKey(GroupingKey labels) {
         return new CheckKey(KeyPatterns.without(key, names));
     }
 
-    /** An id may have the value of a group in place of a star, as those of 0.3.0 have for builds and dates. */
+    /**
+     * Returns whether {@code id} refers to this check. The ID may contain a label value of {@code group} in place of a
+     * wildcard, as IDs from version 0.3.0 do for builds and dates.
+     */
     boolean isNamedBy(GroupingKey id, GroupingKey group) {
         return id.labels().size() == labels.labels().size()
                 && id.labels().stream()

@@ -22,12 +22,18 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The runs of a check at one moment, at which a start may have become a failure. Times are Unix nanoseconds. */
+/**
+ * A check's runs as of a given instant. The instant matters because a started run becomes a failure once it exceeds its
+ * time limit. Times are Unix nanoseconds.
+ */
 final class CheckRuns {
-    /** Reports within this time are one run, while no interval is known. */
+    /** While a job's interval is unknown, reports within this duration count as one run. */
     static final Duration DEFAULT_GAP = Duration.ofHours(1);
 
-    /** One more than the runs that end a flapping alert, because the latest may still be running. */
+    /**
+     * One more than the number of successful runs that clears a flapping alert, because the latest group may still be
+     * running.
+     */
     private static final int RECENT_GROUPS = 4;
 
     private final Check check;
@@ -38,7 +44,7 @@ final class CheckRuns {
     /** The results that depend on the clock: unfinished runs, and the age of {@code last_success}. */
     private final List<RunResult> timedReports = new ArrayList<>();
 
-    /** Built on first use, because the state of most checks needs none. */
+    /** All run results. Built lazily, because the state of most checks can be determined without them. */
     private @Nullable List<RunResult> reports;
 
     private boolean isCalm = true;
@@ -89,7 +95,10 @@ final class CheckRuns {
         }
     }
 
-    /** A group fails if it has pushed in a later run than that of its last success, and the next success is overdue. */
+    /**
+     * Evaluates a group's {@code last_success} gauge. The group fails if the gauge is missing, or if the next success
+     * is overdue and the group has pushed in a later run than its last success.
+     */
     private RunResult lastSuccess(GroupRuns runs, long seconds) {
         Group group = runs.group();
         Optional<Long> unsuccessfulFrom = schedule()
@@ -111,7 +120,12 @@ final class CheckRuns {
                 RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
     }
 
-    /** @param followsPrevious false among old groups, of which only some are known */
+    /**
+     * Updates the first run, last run and longest gap with a group's run times.
+     *
+     * @param followsPrevious true if the group directly follows the previously added group; false for old groups, which
+     *     are only sampled
+     */
     private void addTimes(Group group, boolean followsPrevious) {
         long last = group.lastRunNanos();
         if (last != 0) {
@@ -134,7 +148,7 @@ final class CheckRuns {
         return check.policy();
     }
 
-    /** Returns the results, the oldest one first. */
+    /** Returns the run results of all the check's groups, oldest first. */
     List<RunResult> reports() {
         if (reports == null) {
             List<RunResult> all = new ArrayList<>();
@@ -146,12 +160,12 @@ final class CheckRuns {
         return reports;
     }
 
-    /** Returns whether all its groups are {@linkplain GroupPolicy#isCalm calm}, so that no report is a failure. */
+    /** Returns whether all the check's groups are {@linkplain GroupPolicy#isCalm free of failures}. */
     boolean isCalm() {
         return isCalm;
     }
 
-    /** Returns the check with all its failures, but only its latest successful groups. */
+    /** Returns this check with all its failures, but only its latest successful groups. */
     CheckRuns abridged() {
         List<GroupRuns> kept = new ArrayList<>();
         int left = check.groups().size();
@@ -169,7 +183,7 @@ final class CheckRuns {
         return lastRunNanos;
     }
 
-    /** Returns the time by which its open runs have to end; 0 if it has none. */
+    /** Returns the deadline for the check's runs in progress, or 0 if there are none. */
     long endsByNanos() {
         return endsByNanos;
     }
@@ -184,15 +198,19 @@ final class CheckRuns {
         return longestPauseSeconds;
     }
 
-    /** Returns the time from its first run to its last one. */
+    /** Returns the time between the check's first and last run. */
     Duration age() {
         return Duration.ofNanos(Math.max(0, lastRunNanos - firstRunNanos));
     }
 
-    /** Returns whether it may have succeeded in the same run as the last success of another check, or as its failure if it has none. */
+    /**
+     * Returns whether this check may have succeeded in the same job run in which {@code other} last succeeded, or in
+     * which it failed if it has never succeeded.
+     */
     boolean ranBeside(CheckRuns other) {
         long time = other.successes().max().orElse(other.check.latest().latestNanos());
-        // Successful pushes leave no record, and a learned interval takes hosts with staggered schedules for one.
+        // Successful pushes are not recorded, and a learned interval mistakes hosts with staggered schedules for a
+        // single host.
         boolean hasRecords = !policy().isLearned()
                 && check.latest().horizonNanos() == 0
                 && !check.latest().pings().ended().isEmpty();
@@ -208,7 +226,10 @@ final class CheckRuns {
                 .mapToLong(RunResult::timeNanos);
     }
 
-    /** See {@link OverduePrefilter#overdueAt}. */
+    /**
+     * Returns when the check becomes overdue according to the gaps between its runs, in Unix seconds; see
+     * {@link OverduePrefilter#overdueAt}.
+     */
     long silentAt() {
         return lastRunNanos == 0
                 ? Long.MAX_VALUE
@@ -219,7 +240,10 @@ final class CheckRuns {
         return policy().isLearned() ? job.learned().get() : policy().schedule();
     }
 
-    /** Returns the time from which a report belongs to another run: half the interval. */
+    /**
+     * Returns the run window, which is half the job's interval. Reports at least this far apart belong to different
+     * runs.
+     */
     long gapNanos() {
         return policy().schedule().isPresent()
                 ? policy().interval().toNanos() / 2
@@ -231,11 +255,11 @@ final class CheckRuns {
     }
 
     /**
-     * Returns whether automatic grouping lets newer checks supersede it, because it has run at most once. That run may
-     * have several pushes, and retries.
+     * Returns whether this check has run at most once, so that automatic grouping lets newer checks supersede it. The
+     * single run may include several pushes and retries.
      */
     boolean isOneOff() {
-        // The stages of a run may each send a ping, and it may outlast a learned interval.
+        // Each stage of a run may send a ping, and the run may last longer than a learned interval.
         if (!policy().isAutomatic() || check.hasSeveralSuccessfulGroups()) {
             return false;
         }
@@ -256,12 +280,15 @@ final class CheckRuns {
         return Math.max(gapNanos(), isBuild ? DEFAULT_GAP.toNanos() : 0);
     }
 
-    /** Returns whether one of its groups has run only once, and so can supersede a one-off. */
+    /** Returns whether the given group of this check has run only once, and can therefore supersede a one-off. */
     boolean hasRunOnce(GroupRuns group) {
         return !GroupRuns.mayHaveRepeated(group.group(), Math.max(1, runNanos()));
     }
 
-    /** Returns the checks that can supersede the one-offs of each family. Any team or environment can, if the family has none. */
+    /**
+     * Indexes checks by the schedule, team and environment of the one-offs that they can supersede. A one-off without a
+     * team or environment can be superseded from any team or environment.
+     */
     static Map<Family, List<CheckRuns>> byFamily(List<CheckRuns> checks) {
         Map<Family, List<CheckRuns>> families = new LinkedHashMap<>();
         checks.forEach(check -> Stream.of(
@@ -286,6 +313,9 @@ final class CheckRuns {
         return new Family(policy().plan(), KeyPatterns.scope(check.key().labels()));
     }
 
-    /** The checks with one schedule, team and environment. */
+    /**
+     * Identifies the checks that share a schedule, team and environment, and can therefore supersede each other's
+     * one-offs.
+     */
     record Family(JobPolicy.Plan plan, List<Label> scope) {}
 }

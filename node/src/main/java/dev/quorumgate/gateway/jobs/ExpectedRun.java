@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A run that is expected of one check, or of any of several.
+ * The next run that a schedule expects, either from a single check or from any of several checks.
  *
- * @param checks a run of any of them meets it
- * @param latest the one of them that has run last, with the policy by which the run is expected
- * @param isOwn whether it is that of a check that is judged alone
- * @param since when the schedule began to apply, in Unix seconds; 0 if it always did
+ * @param checks the checks whose runs satisfy the schedule
+ * @param latest the check that ran last, with the policy that expects the run
+ * @param isOwn true if the check is evaluated separately, so that only its runs satisfy the schedule
+ * @param since when the schedule took effect, in Unix seconds, or 0 if it has always applied
  */
 record ExpectedRun(
         List<CheckRuns> checks,
@@ -34,31 +34,19 @@ record ExpectedRun(
         Supplier<Optional<Schedule>> schedule,
         DueTime due,
         long since) {
-    /** Returns one for each set of checks that meet a schedule together. */
+    /** Returns one expected run for each set of checks that satisfy a schedule together. */
     static List<ExpectedRun> of(List<CheckRuns> checks, JobSnapshot job, Instant now, boolean isWholeJob) {
         Map<JobPolicy.Plan, List<CheckRuns>> byPlan = new LinkedHashMap<>();
         List<CheckRuns> learning = new ArrayList<>();
-        checks.forEach(check -> (check.policy().isLearned()
-                        ? learning
-                        : byPlan.computeIfAbsent(check.policy().plan(), any -> new ArrayList<>()))
-                .add(check));
+        for (CheckRuns check : checks) {
+if (check.policy().isLearned()) {
+learning.add(check);
+} else {
+byPlan.computeIfAbsent(check.policy().plan(), any -> new ArrayList<>()).add(check);
+}
+}
         List<ExpectedRun> all = new ArrayList<>();
-        for (List<CheckRuns> alike : byPlan.values()) {
-            List<CheckRuns> alone =
-                    alike.stream().filter(ExpectedRun::isJudgedAlone).toList();
-            int before = all.size();
-            alone.forEach(check -> stated(List.of(check), /* isOwn= */ true).ifPresent(all::add));
-            boolean hasLasting = all.size() > before;
-
-            Optional<ExpectedRun> ofAny = alone.size() == alike.size() ? Optional.empty() : stated(alike, false);
-            if (ofAny.filter(any -> alike.size() > 1 && (hasLasting || !any.due.isOverdue(now)))
-                    .isPresent()) {
-                all.addAll(withoutRule(alike, job, now));
-                CheckRuns.byFamily(alike).forEach((family, its) -> all.addAll(leftBehind(family, its, now)));
-            }
-            // Beside lasting checks, it is overdue only when they are, and needs no alert of its own.
-            ofAny.filter(any -> !hasLasting).ifPresent(all::add);
-        }
+        byPlan.values().forEach(sameSchedule -> all.addAll(findForSchedule(sameSchedule, job, now)));
         learning.removeIf(check -> !check.check().exists());
         if (!learning.isEmpty()) {
             all.addAll(learned(learning, job, isWholeJob && all.isEmpty(), now));
@@ -66,7 +54,31 @@ record ExpectedRun(
         return all;
     }
 
-    /** A check that has missed the schedule of its rule is judged as if there were no rule, although others have met it. */
+    /** Returns the expected runs of checks that have the same declared schedule. */
+    private static List<ExpectedRun> findForSchedule(List<CheckRuns> checks, JobSnapshot job, Instant now) {
+        List<CheckRuns> separate = checks.stream().filter(ExpectedRun::isJudgedAlone).toList();
+        List<ExpectedRun> runs = new ArrayList<>();
+        separate.forEach(check -> stated(List.of(check), /* isOwn= */ true).ifPresent(runs::add));
+        Optional<ExpectedRun> shared = separate.size() == checks.size() ? Optional.empty() : stated(checks, false);
+        if (shared.isEmpty()) {
+            return runs;
+        }
+        boolean hasPerCheckRuns = !runs.isEmpty();
+        if (checks.size() > 1 && (hasPerCheckRuns || !shared.get().due.isOverdue(now))) {
+            runs.addAll(withoutRule(checks, job, now));
+            CheckRuns.byFamily(checks).forEach((family, peers) -> runs.addAll(leftBehind(family, peers, now)));
+        }
+        // With per-check runs, the shared run is overdue only when they are, and needs no separate alert.
+        if (!hasPerCheckRuns) {
+            runs.add(shared.get());
+        }
+        return runs;
+    }
+
+    /**
+     * Returns the overdue runs of checks that have missed a rule's shared schedule while other checks satisfied it.
+     * These checks are evaluated as if the rule did not exist.
+     */
     private static List<ExpectedRun> withoutRule(List<CheckRuns> checks, JobSnapshot job, Instant now) {
         IdentityHashMap<JobPolicy, JobPolicy> policies = new IdentityHashMap<>();
         Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
@@ -84,7 +96,10 @@ record ExpectedRun(
         return missed;
     }
 
-    /** Returns the overdue one-offs of a family's last run, unless groups that run once keep coming. */
+    /**
+     * Returns the missed runs of the most recent one-offs in a team and environment, or nothing while new single-run
+     * groups keep satisfying the schedule.
+     */
     private static List<ExpectedRun> leftBehind(CheckRuns.Family family, List<CheckRuns> checks, Instant now) {
         List<CheckRuns> once = checks.stream()
                 .filter(check ->
@@ -104,7 +119,7 @@ record ExpectedRun(
                 .toList();
     }
 
-    /** Returns the run that all of these checks have missed. */
+    /** Returns the run that all the given checks have missed, or empty if no run is overdue. */
     static Optional<ExpectedRun> missed(List<CheckRuns> checks, Instant now) {
         return checks.isEmpty() ? Optional.empty() : stated(checks, true).filter(each -> each.due.isOverdue(now));
     }
@@ -115,7 +130,10 @@ record ExpectedRun(
                 && !check.isOneOff();
     }
 
-    /** Returns the next run of checks with the same plan; empty if none of them is expected. */
+    /**
+     * Returns the next run of checks that share a schedule from a rule or ping, or empty if none of the checks is
+     * expected to run.
+     */
     static Optional<ExpectedRun> stated(List<CheckRuns> checks, boolean isOwn) {
         CheckRuns latest = latestOf(checks);
         JobPolicy policy = latest.policy();
@@ -132,25 +150,30 @@ record ExpectedRun(
         Schedule schedule = policy.schedule().orElse(null);
         long last = seconds(latest.lastRunNanos());
         boolean isOfPing = policy.origin() == Job.Origin.PING;
-        long since = isOfPing
-                ? seconds(statedAt)
-                : schedule instanceof CronSchedule || (isAwaited && last == 0)
-                        ? policy.plan().appliedAt()
-                        : 0;
+        long since = 0;
+if (isOfPing) {
+since = seconds(statedAt);
+} else if (schedule instanceof CronSchedule || (isAwaited && last == 0)) {
+since = policy.plan().appliedAt();
+}
         long from = isOfPing || isAwaited || last == 0 ? Math.max(last, since) : last;
         if (schedule == null || !exists || from == 0) {
             return Optional.empty();
         }
         DueTime due = schedule.after(from);
         if (due.expected() <= since) {
-            // The crontab may have changed together with the rule, so an earlier run counts for the nearest time.
+            // The crontab may have changed together with the rule, so an earlier run counts for the nearest scheduled
+            // time.
             DueTime following = schedule.after(due.expected());
             due = 2 * (due.expected() - from) < following.expected() - due.expected() ? following : due;
         }
         return Optional.of(new ExpectedRun(checks, latest, isOwn, policy::schedule, allowing(due, checks), since));
     }
 
-    /** The history is that of the whole job. While others keep it going, a check can fall behind. */
+    /**
+     * Returns the expected runs of checks without a declared schedule. The interval is learned from the whole job's
+     * history, so one check can become overdue while the others keep running.
+     */
     private static List<ExpectedRun> learned(List<CheckRuns> checks, JobSnapshot job, boolean isWholeJob, Instant now) {
         List<ExpectedRun> all = new ArrayList<>();
         List<CheckRuns> together = new ArrayList<>();
@@ -181,7 +204,10 @@ record ExpectedRun(
                 .map(schedule -> own(check, schedule, 0));
     }
 
-    /** A check is not overdue before its own longest pause has passed. */
+    /**
+     * Returns the run that a check has missed while the rest of its job keeps running. The check is not overdue until
+     * its longest past gap between runs has elapsed.
+     */
     private static Optional<ExpectedRun> behindItsJob(CheckRuns check, JobSnapshot job, Instant now) {
         if (check.silentAt() > now.getEpochSecond()
                 || check.isOneOff()
@@ -205,7 +231,7 @@ record ExpectedRun(
         return new ExpectedRun(List.of(check), check, true, () -> Optional.of(schedule), due, 0);
     }
 
-    /** Allows for the grace, and for runs that have started. */
+    /** Extends a deadline by the grace period, and by the time left for runs in progress. */
     private static DueTime allowing(DueTime due, List<CheckRuns> checks) {
         DueTime later = due.with(latestOf(checks).policy().grace());
         for (CheckRuns check : checks) {

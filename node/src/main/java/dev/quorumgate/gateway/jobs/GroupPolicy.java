@@ -20,14 +20,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rules say about one group, whatever the time is. Lists and scrapes need that for all groups, so the leaves of a view keep
- * it until their groups or the rules change. Neighbours with equal facts share one object.
+ * The time-independent result of applying the job monitoring rules to one group. Lists and scrapes need it for every
+ * group, so each tree leaf of the state view caches it until the leaf's groups or the rules change. Adjacent groups
+ * with equal policies share one instance.
  *
- * @param stated also has withdrawals, which a sample must not lose
- * @param address the hash of its address; 0 if that is its key
- * @param isCalm whether it shows no failure, and cannot fail without a further push
- * @param metCondition why its present values are a failure; null if they are not
- * @param lastSuccess the value of its gauge {@code last_success} in Unix seconds, or 0 if it lacks that; empty if it needs none
+ * @param stated the settings from the group's pings, including removals of settings, which sampling must not lose
+ * @param address the hash of the group's check key, or 0 if the check key equals the grouping key
+ * @param isCalm true if the group has no recorded failure, and cannot fail without another push
+ * @param metCondition the failure caused by the group's current values, or null if they meet no failure condition
+ * @param lastSuccess the {@code last_success} gauge's value in Unix seconds, 0 if the gauge is missing, or empty if
+ *     none is required
  */
 record GroupPolicy(
         JobPolicy policy,
@@ -41,9 +43,10 @@ record GroupPolicy(
             new GroupPolicy(JobPolicy.NONE, JobSettings.NONE, 0, true, List.of(), null, Optional.empty());
 
     /**
-     * The facts for each position in a leaf.
+     * The policies of the groups in one tree leaf, in leaf order.
      *
-     * @param plainUntil before this time, in Unix seconds, its groups have no problem, unless their whole job is overdue by its history
+     * @param plainUntil the time, in Unix seconds, before which no group in the leaf is failing or overdue, unless its
+     *     whole job misses the learned interval
      */
     record OfLeaf(long rulesVersion, List<GroupPolicy> facts, long plainUntil) {}
 
@@ -97,7 +100,10 @@ record GroupPolicy(
                 lastSuccess);
     }
 
-    /** For calm groups of one address, this is a quicker {@code equals}. */
+    /**
+     * Returns whether both policies have the same settings. For failure-free groups of one check, this is a faster
+     * {@code equals}.
+     */
     boolean hasSettingsOf(GroupPolicy other) {
         return Objects.equals(policy, other.policy)
                 && Objects.equals(stated, other.stated)
@@ -113,7 +119,11 @@ record GroupPolicy(
         return plain != null ? plain : group.families().get(condition.distribution());
     }
 
-    /** The stored values decide, so that a new rule has its effect at once. The record of the last push replaces a total, or a value that is gone. */
+    /**
+     * Returns the failure for a {@code failed_when} condition that the group meets. Tests the stored values, so that a
+     * new rule takes effect immediately. For a total or a removed metric, uses the result recorded at the last push
+     * instead.
+     */
     private static Optional<FailureCause> metCondition(Group group, List<FailureCondition> conditions, Rules rules) {
         boolean isSum = group.isSum(rules);
         Optional<FailureCause> recorded = group.runs()

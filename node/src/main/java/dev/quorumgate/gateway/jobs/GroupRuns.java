@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runs of a group, whatever has become of it. Only this class reads the lists of pings, pushes and processes. Times
- * are Unix nanoseconds.
+ * The runs of one group, whether the group is stored, expired or deleted. Converts the group's recorded pings, pushes
+ * and OTLP processes into {@link RunResult}s. Times are Unix nanoseconds.
  *
- * @param latestNanos the time of its last run, start or refusal
+ * @param latestNanos the time of the group's last run, start ping or rejected push
  */
 record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestNanos) {
     static final Comparator<GroupRuns> OLDEST_FIRST = (one, other) -> one.latestNanos != other.latestNanos
@@ -30,11 +30,11 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
     enum Presence {
         STORED,
         EXPIRED,
-        /** Its successes still count, and its failures do not. */
+        /** The group was deleted. Its successes still count, but its failures do not. */
         DELETED,
-        /** Its push was refused. */
+        /** The push that would have created the group was rejected. */
         NEVER_STORED,
-        /** Only a schedule names it. */
+        /** The group is a placeholder for a job that a schedule expects, but that has no matching group. */
         AWAITED
     }
 
@@ -55,7 +55,10 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         return runs.isEmpty() || runs.stream().noneMatch(Run::isFailure);
     }
 
-    /** Returns when the first run of a group ended; 1 if that was at an unknown time before format 9, and 0 for never. */
+    /**
+     * Returns when a group's first run ended, 1 if it ended at an unknown time before log format 9, or 0 if the group
+     * has never run.
+     */
     static long firstRunNanos(Group group) {
         List<Run> pings = group.runs().pings().ended();
         long first =
@@ -69,7 +72,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         return isUnknown ? Math.min(first, 1) : first;
     }
 
-    /** Returns false if a group has certainly had only one run, with this least time from one run to the next. */
+    /** Returns false if the group has certainly run at most once, given the minimum time between two runs. */
     static boolean mayHaveRepeated(Group group, long gapNanos) {
         return group.lastRunNanos() - firstRunNanos(group) >= gapNanos;
     }
@@ -92,7 +95,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         return group.runs().pings();
     }
 
-    /** Returns the last success that the group itself shows; 0 if it shows none. */
+    /** Returns the time of the last success recorded in this group, or 0 if there is none. */
     long lastSuccessNanos() {
         if (facts.lastSuccess().isPresent()) {
             return TimeUnit.SECONDS.toNanos(facts.lastSuccess().get());
@@ -104,7 +107,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         if (facts.isCalm() || (runs.isEmpty() && pings().open().isEmpty())) {
             return group.lastRunNanos();
         }
-        // The gauge outlasts the list of runs.
+        // The gauge keeps the time after the run has been evicted from the history.
         return runs.stream()
                 .filter(run -> !run.isFailure())
                 .mapToLong(Run::timeNanos)
@@ -113,7 +116,10 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
                         LastSuccess.of(group, RunFamilies.SUCCESS.metricName()).orElse(0L)));
     }
 
-    /** Returns when its last process counts as ended; 0 if none has a known start. */
+    /**
+     * Returns when the group's last OTLP process is considered to have exited, or 0 if no process has a known start
+     * time.
+     */
     long exportsUntilNanos() {
         long until = 0;
         for (Run run : group.runs().processes().runs()) {
@@ -122,7 +128,9 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         return until;
     }
 
-    /** Returns the time before which it has forgotten its runs; 0 if it has all. */
+    /**
+     * Returns the time before which runs have been evicted from the group's history, or 0 if the history is complete.
+     */
     long horizonNanos() {
         return Stream.of(
                         pings().ended(),
@@ -136,7 +144,10 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
                 .orElse(0);
     }
 
-    /** Returns the runs that have ended. A process that has counted too little has a result only once it is silent. */
+    /**
+     * Returns the results of the group's finished runs. An OTLP process whose counters are still too low has no result
+     * until it stops exporting.
+     */
     List<RunResult> reports(long nowNanos) {
         List<RunResult> reports = new ArrayList<>();
         if (presence == Presence.AWAITED) {
@@ -164,7 +175,10 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         return reports;
     }
 
-    /** Only problems and their ends are recorded. So the group itself says how its last push has fared. */
+    /**
+     * Adds the results of the group's pushes. The history records only failures and recoveries, so the last push's
+     * result is derived from the group's current state.
+     */
     private void addPushes(List<RunResult> reports) {
         List<Run> pushes = group.runs().pushes();
         Run problem = group.runs().problem().orElse(null);
@@ -189,7 +203,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         if (met != null) {
             reports.add(ofPush(RunResult.Source.CONDITION, Math.max(recorded, met.timeNanos()), met));
         } else if (problem != null && problem.kind() == Run.Kind.CONDITION_MET) {
-            // Its rule has changed, which ends the earlier failures too.
+            // The rule has changed, which also clears the earlier failures.
             reports.add(report(RunResult.Source.CONDITION, problem, "", false));
             reports.replaceAll(each -> each.source() == RunResult.Source.CONDITION && each.isFailure()
                     ? new RunResult(each.source(), key(), 0, each.timeNanos(), "", each.fault(), false)
@@ -204,13 +218,13 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         if (problem == null || problem.kind() == Run.Kind.CONDITION_MET) {
             return ofGroup;
         }
-        // The reason for a partly refused export is only in its group.
+        // Only the group stores the reason for a partially rejected export.
         return problem.detail().isEmpty() && group.failure().timeNanos() != 0
                 ? FailureCause.of(key(), group.failure())
                 : FailureCause.later(ofGroup, FailureCause.of(key(), problem, ""));
     }
 
-    /** A push belongs to the run within which it came. */
+    /** Creates the result of a push. A push between a start ping and its end ping gets that run's start time. */
     private RunResult ofPush(RunResult.Source source, long timeNanos, @Nullable FailureCause fault) {
         long start = 0;
         for (Run run : pings().ended()) {

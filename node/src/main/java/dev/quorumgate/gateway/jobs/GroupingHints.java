@@ -15,7 +15,7 @@ final class GroupingHints {
 
     private GroupingHints() {}
 
-    /** Returns at most one sentence for each kind of effect, with one check as its example. */
+    /** Returns the hints for a job: at most one sentence for each effect of grouping, with one check as an example. */
     static List<String> of(JobEvaluation verdict) {
         return Stream.of(downgraded(verdict), cleared(verdict), excused(verdict), merged(verdict), incomplete(verdict))
                 .flatMap(Optional::stream)

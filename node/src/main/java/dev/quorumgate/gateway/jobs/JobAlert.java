@@ -16,12 +16,12 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * One problem of a job, for one message.
+ * An alert about one failure, flapping check or missed run of a job.
  *
- * @param id the same for as long as the problem lasts, even if its cause or its container changes
- * @param cause that of a {@link FailureCause}, or {@code flaky} or {@code overdue}
- * @param reason a sentence, which never has the output of a run
- * @param rank its place among the problems of its job
+ * @param id an ID that is stable while the problem lasts, even if the cause or the container changes
+ * @param cause the name of a {@link FailureCause}'s cause, or {@code flaky} or {@code overdue}
+ * @param reason a human-readable sentence, which never contains run output
+ * @param rank the alert's position among its job's alerts
  */
 public record JobAlert(
         long id, SortedMap<String, String> labels, String cause, String reason, Instant since, int rank) {
@@ -31,8 +31,10 @@ public record JobAlert(
     private static final int REASON_LENGTH_MAX = 300;
 
     /**
-     * @param address the same for as long as the problem lasts
-     * @param where the labels for the sentence
+     * A failure, flapping check or missed run from which an alert is built.
+     *
+     * @param address the labels that identify the problem for as long as it lasts
+     * @param where the labels to show in the alert's reason
      */
     private record Problem(
             GroupingKey address, CheckRuns check, List<Label> where, String cause, String reason, Instant since) {}
@@ -55,7 +57,7 @@ public record JobAlert(
                             new Problem(address, check, address.labels(), "flaky", flaky.reason(), verdict.now())));
         }
         for (ExpectedRun each : verdict.missing()) {
-            // Any of the checks could have had the missing run, so the alert has the labels that all of them have.
+            // Any of the checks could have satisfied the schedule, so the alert has only their common labels.
             List<Label> shared =
                     new ArrayList<>(each.latest().check().key().labels().labels());
             each.checks()
@@ -69,8 +71,8 @@ public record JobAlert(
                     "a run was due at " + each.due().expectedAt(),
                     each.due().overdueAt()));
         }
-        // The order of the keys keeps the same alerts firing while a large fleet fails again and again. A guess
-        // displaces none.
+        // Sorting by key keeps the same alerts firing while a large fleet fails repeatedly. Learned-interval alerts
+        // come last, so they evict no other alert.
         problems.sort(Comparator.comparing(JobAlert::isGuess)
                 .thenComparing(Problem::address)
                 .thenComparing(Problem::since));
@@ -94,7 +96,7 @@ public record JobAlert(
         routed.retainAll(problem.address.labels());
         SortedMap<String, String> labels = AlertLabels.of(routed, check.latest().key(), rules, isGuess(problem));
         long id = Hash64.mix(problem.address.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0);
-        // The hosts of two rules may share only their job.
+        // Hosts under two different rules may have only the job label in common, but need distinct alert IDs.
         return new JobAlert(
                 problem.address.equals(check.key().labels())
                         ? id

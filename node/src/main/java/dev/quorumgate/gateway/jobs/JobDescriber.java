@@ -25,10 +25,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Turns a verdict into the {@link Job} that pages, the API and the command line show.
+ * Converts a {@link JobEvaluation} into the {@link Job} that the web UI, the API and the CLI show.
  *
- * @param trashed the deleted groups, whose runs the strip still shows
- * @param seesAll whether the client may see all groups of the job. The runs of hidden ones would look successful in its history
+ * @param trashed the job's groups in the trash, whose runs still appear in the timeline
+ * @param seesAll true if the client may see all the job's groups. Otherwise the job's push history is not used, because
+ *     runs of hidden groups would look successful
  */
 record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean seesAll, Predicate<GroupingKey> maySee) {
     private static final int NAMED_MAX = 20;
@@ -36,7 +37,11 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
     private static final int REPORTS_MAX = 100;
     private static final int OLDER_GROUPS_MAX = 500;
 
-    /** @param wanted selects the checks to describe, by position and address */
+    /**
+     * Builds the description of the job.
+     *
+     * @param wanted selects the checks to include, by list position and check key
+     */
     Job job(BiPredicate<Integer, GroupingKey> wanted) {
         JobSnapshot facts = verdict.facts();
         List<CheckRuns> checks = worstFirst();
@@ -116,7 +121,10 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
                 words.adviceFor(check));
     }
 
-    /** The earlier runs of a one-off are other checks. */
+    /**
+     * Returns the last success of the check that determines the job's state. For a one-off, falls back to the job's
+     * runs, because earlier runs belong to other checks.
+     */
     private Optional<Instant> lastSuccessOfJob(CheckRuns decisive, List<PastRun> runs) {
         boolean isOnlyCheck = verdict.checks().size() == 1;
         boolean hasPredecessors = isOnlyCheck ? decisive.check().has(GroupRuns.Presence.AWAITED) : decisive.isOneOff();
@@ -133,7 +141,7 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
                 check, () -> hasJobHistory || RunTimeline.historyOf(check).isPresent() ? runs.get() : List.of());
     }
 
-    /** Returns the next run for a check whose schedule others meet. */
+    /** Returns the next expected run for a check whose schedule is satisfied by other checks. */
     private Optional<ExpectedRun> ofItsPlan(CheckRuns check) {
         return verdict.expectations().stream()
                 .limit(CHECKS_MAX)
@@ -162,8 +170,9 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
     }
 
     /**
-     * Returns the checks whose reports make up the job's runs. Hundreds of checks with a group for each run would only
-     * repeat each other's successes. So beyond a budget, a check with many groups contributes only if it has failed.
+     * Returns the checks whose results make up the job's timeline. Hundreds of checks with one group per run would only
+     * duplicate each other's successes, so beyond a budget, a check with several groups is included only if it has
+     * failed.
      */
     private List<CheckRuns> checksForHistory() {
         List<CheckRuns> latestFirst = new ArrayList<>(verdict.checks());
@@ -192,8 +201,8 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
     }
 
     /**
-     * Returns the latest reports, and the latest failures even if a fleet's successes have displaced them. A successful
-     * push is left out if its group also sends pings, which report the same run.
+     * Returns the latest per-group results, plus the latest failures even if many successes are newer. A successful
+     * push is omitted if its group also sends pings, which report the same run.
      */
     private static List<PastRun> reports(List<CheckRuns> checks) {
         TopK<RunResult> latest = new TopK<>(RunResult.OLDEST_FIRST.reversed(), REPORTS_MAX);
@@ -225,7 +234,10 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
         return hasSeveral ? MissedRuns.mark(runs, verdict) : runs;
     }
 
-    /** A one-off has missed nothing. */
+    /**
+     * Builds the run timeline of a single check. A one-off that shares its schedule with other checks shows no missed
+     * runs.
+     */
     private List<PastRun> runsOf(CheckRuns check) {
         Optional<ExpectedRun> expected = verdict.expectationOf(check)
                 .filter(known -> known.checks().size() == 1 || !check.isOneOff())
@@ -238,7 +250,7 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
     }
 
     private Job.SilentGroups silent() {
-        // The only check of a job needs no name.
+        // If a job has only one check, the check need not be listed.
         Predicate<ExpectedRun> isOneOfSeveral = each -> each.isOwn()
                 && (verdict.checks().size() > 1 || each.latest().policy().eachGroup());
         List<Job.Silent> all = verdict.missing().stream()

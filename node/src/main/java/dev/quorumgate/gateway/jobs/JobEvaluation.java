@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The states of a job and of its checks at one moment. */
+/** The states (failing, overdue, new or ok) of a job and its checks at a given instant. */
 final class JobEvaluation {
     private final JobSnapshot facts;
     private final Instant now;
@@ -34,7 +34,10 @@ final class JobEvaluation {
                 expectation -> expectation.checks().forEach(check -> byCheck.putIfAbsent(check, expectation)));
     }
 
-    /** An old build without a star never states a new schedule, and nothing would meet its old one. */
+    /**
+     * Makes older one-off builds inherit the schedule of their pipeline's latest build. A build whose number is not a
+     * wildcard never declares a schedule again, and nothing would satisfy its old schedule.
+     */
     private void followLatestBuilds() {
         Map<List<Label>, Check> latest = new HashMap<>();
         checks.stream()
@@ -66,7 +69,7 @@ final class JobEvaluation {
         return canBeJudged ? Job.State.OK : Job.State.NEW;
     }
 
-    /** Returns the worst state. A job is new only if all its checks are. */
+    /** Returns the worst state among the job's checks. A job is new only if all its checks are new. */
     Job.State state() {
         Job.State worst = Job.State.NEW;
         for (CheckRuns check : checks) {
@@ -76,7 +79,9 @@ final class JobEvaluation {
         return worst;
     }
 
-    /** Returns whether there is anything to show. */
+    /**
+     * Returns whether the job has anything to show: a stored group, a failure, an expected run or a run in progress.
+     */
     boolean exists() {
         return facts.counts().stored() > 0
                 || !failures.isEmpty()
@@ -86,7 +91,10 @@ final class JobEvaluation {
                                 || check.check().has(GroupRuns.Presence.AWAITED));
     }
 
-    /** Returns whether a run is missing because it hangs, or because its push was refused. One alert is enough then. */
+    /**
+     * Returns whether an expected run is missing because it did not finish or its push was rejected. The failure's
+     * alert then makes an overdue alert unnecessary.
+     */
     boolean isExplained(ExpectedRun expectation) {
         return !failures.isEmpty()
                 && expectation.checks().stream()
@@ -97,14 +105,17 @@ final class JobEvaluation {
                                 && fault.timeNanos() >= expectation.latest().lastRunNanos());
     }
 
-    /** Returns the missing runs for which no failure is the reason. */
+    /** Returns the overdue runs that no failure explains. */
     List<ExpectedRun> missing() {
         return expectations.stream()
                 .filter(each -> each.due().isOverdue(now) && !isExplained(each))
                 .toList();
     }
 
-    /** Returns the run that is overdue first. A missed schedule comes before a learned interval. */
+    /**
+     * Returns the expected run with the earliest deadline. A missed declared schedule takes precedence over a learned
+     * interval.
+     */
     Optional<ExpectedRun> next() {
         return expectations.stream()
                 .min(Comparator.<ExpectedRun, Boolean>comparing(
@@ -121,7 +132,12 @@ final class JobEvaluation {
         return lastRunNanos(/* seesAll= */ true);
     }
 
-    /** @param seesAll whether the client may see all groups, from which an awaited check takes its last run */
+    /**
+     * Returns the time of the job's last run, or 0 if it has never run.
+     *
+     * @param seesAll true if the client may see all the job's groups. Otherwise placeholder checks are ignored, because
+     *     their last run may come from a hidden group
+     */
     long lastRunNanos(boolean seesAll) {
         return checks.stream()
                 .filter(check -> seesAll || !check.check().has(GroupRuns.Presence.AWAITED))
@@ -147,7 +163,7 @@ final class JobEvaluation {
         return Optional.ofNullable(byCheck.get(check));
     }
 
-    /** Returns the number of checks of which a run is expected. */
+    /** Returns the number of checks that are expected to run. */
     int expectedCount() {
         return byCheck.size() + facts.counts().omitted();
     }
@@ -156,7 +172,7 @@ final class JobEvaluation {
         return expectations;
     }
 
-    /** Includes those that no longer exist. */
+    /** Returns the job's checks, including checks that ended when their groups were deleted. */
     List<CheckRuns> checks() {
         return checks;
     }

@@ -14,34 +14,50 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Judges the jobs and groups of a view at one moment. The result depends on nothing else, so all nodes agree. For one thread. */
+/**
+ * Evaluates the states of jobs and groups from a state view and an instant. The result depends on nothing else, so all
+ * nodes agree. Not thread-safe.
+ */
 public final class JobEvaluator {
-    /** {@link #page} can list at least this many checks of a job. */
+    /** The number of checks per job that {@link #page} is guaranteed to be able to list. */
     public static final int PAGED_MAX = 5000;
 
-    /** Describing thousands of checks takes megabytes, which a nearly full heap has only once. */
+    /**
+     * Serializes job descriptions. Describing thousands of checks takes megabytes, which a nearly full heap can spare
+     * for only one request.
+     */
     private static final Object ONE_JOB_AT_A_TIME = new Object();
 
     private final StateView view;
     private final JobReader reader;
     private final Instant now;
 
-    /** A list needs a verdict to sort a job, and again to show it. Keeping the largest halves the cost of a huge job. */
+    /**
+     * The cached evaluation of the job with the most groups. A list evaluates a job once to sort it and again to show
+     * it, so caching halves the cost of a huge job.
+     */
     private @Nullable JobEvaluation largest;
 
-    /** @param view has only the groups that the client may scrape */
+    /**
+     * Creates an evaluator for a client.
+     *
+     * @param view the state view, filtered to the groups that the client may scrape
+     */
     public JobEvaluator(StateView view, Permissions client, Instant now) {
         this.view = view;
         this.reader = new JobReader(view, client, now);
         this.now = now;
     }
 
-    /** Returns a job with its checks; empty if there is no such job. */
+    /** Returns the named job with its checks, or empty if the job does not exist. */
     public Optional<Job> job(String name) {
         return job(name, RelevantGroupSelector.LATEST_MAX, (position, address) -> position < JobDescriber.CHECKS_MAX);
     }
 
-    /** Returns a job with the checks that are selected by position and address. */
+    /**
+     * Returns the named job with the checks that the filter selects by list position and check key, or empty if the job
+     * does not exist.
+     */
     public Optional<Job> page(String name, BiPredicate<Integer, GroupingKey> wanted) {
         return job(name, PAGED_MAX, wanted);
     }
@@ -56,18 +72,18 @@ public final class JobEvaluator {
         }
     }
 
-    /** Returns the keys to retire for a job, or for the check with this address. */
+    /** Returns the grouping keys to delete in order to retire a job, or only the check with the given key. */
     public List<GroupingKey> keysOf(String job, Optional<GroupingKey> address) {
         return reader.keysOf(job, address);
     }
 
-    /** Returns why the last run of a group has failed; empty if it has not. */
+    /** Returns why a group's last run failed, or empty if it did not fail. */
     public Optional<FailureCause> faultOf(Group group) {
         JobSnapshot alone = reader.readAlone(group);
         return ActiveFailures.last(new CheckRuns(alone.checks().get(0), alone, now));
     }
 
-    /** Returns when a group should have run, if its check is overdue by itself. */
+    /** Returns when a group should have run, if its check is evaluated separately and is overdue. */
     public Optional<Instant> missedRunOf(Group group) {
         return verdict(group.key().job()).missing().stream()
                 .filter(each ->
@@ -76,14 +92,14 @@ public final class JobEvaluator {
                 .findAny();
     }
 
-    /** Returns the keys of all stored groups that are failing. That is quicker than to ask for each. */
+    /** Returns the keys of all stored groups that are failing. Faster than calling {@link #faultOf} for every group. */
     public Set<GroupingKey> failingKeys() {
         Set<GroupingKey> keys = new HashSet<>();
         reader.forEachTroubled(group -> faultOf(group).ifPresent(any -> keys.add(group.key())));
         return keys;
     }
 
-    /** Returns a job without its checks, for a list. */
+    /** Returns a job without its checks, as shown in the job list. */
     Job describe(String job) {
         return describer(verdict(job)).job((position, address) -> false);
     }

@@ -14,9 +14,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The jobs of a view, with their states at one moment. There may be as many as groups, so they are not kept, but found again for a page. */
+/**
+ * A sorted, pageable list of jobs and their states at a given instant. There may be as many jobs as groups, so the list
+ * does not store them, but rescans the state view for a page.
+ */
 public final class JobList {
-    /** The number of jobs before a page that are skipped at a time. */
+    /** The maximum number of jobs skipped in one scan while seeking to a page. */
     private static final int SKIPPED_MAX = 10_000;
 
     private static final int HEAD_LENGTH = 100;
@@ -26,7 +29,7 @@ public final class JobList {
     private final Comparator<Place> order;
     private final Map<Job.State, Integer> counts;
 
-    /** The beginning of the list for each state, so that the first page needs no second look at all groups. */
+    /** The first jobs in each state, so that the first page needs no second scan of all groups. */
     private final Map<Job.State, TopK<Place>> heads;
 
     private JobList(
@@ -43,7 +46,7 @@ public final class JobList {
     }
 
     /**
-     * Looks at each group once.
+     * Creates a list with failing and overdue jobs first, scanning each group once.
      *
      * @param isWanted selects jobs by name
      */
@@ -62,7 +65,7 @@ public final class JobList {
         return new JobList(judge, isWanted, order, counts, heads);
     }
 
-    /** Returns the jobs in a state; all of them without one. */
+    /** Returns the jobs in the given state, or all jobs if {@code state} is empty. */
     public JobList in(Optional<Job.State> state) {
         return state.isEmpty()
                 ? this
@@ -77,7 +80,7 @@ public final class JobList {
         return counts.getOrDefault(state, 0);
     }
 
-    /** Returns a part of the list. */
+    /** Returns up to {@code limit} jobs, starting at {@code offset}. */
     public List<Job> page(long offset, long limit) {
         if (offset >= size()) {
             return List.of();

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the rules and the pings say about a check. A rule wins.
+ * The effective monitoring settings of a check, combined from rules and pings. Rules override pings.
  *
- * @param schedule empty if it has to be learned, or if no run is expected
- * @param interval that of the schedule, which takes time to compute; zero without one
+ * @param schedule the declared schedule, or empty if the interval is learned or no run is expected
+ * @param interval the schedule's interval, cached because it is slow to compute; zero without a schedule
  */
 record JobPolicy(
         Plan plan,
@@ -27,10 +27,10 @@ record JobPolicy(
             new JobPolicy(Plan.LEARNED, JobSettings.NONE, JobSettings.NONE, false, Optional.empty(), Duration.ZERO);
 
     /**
-     * Checks with the same plan can meet each other's schedule.
+     * Identifies a schedule and the rule that sets it. Checks with equal keys can satisfy each other's schedule.
      *
-     * @param rule the number of the rule that has the timing
-     * @param appliedAt when that rule began to apply, in Unix seconds; 0 if that is not known
+     * @param rule the number of the rule that sets the schedule, or empty if no rule does
+     * @param appliedAt when the rule took effect, in Unix seconds, or 0 if unknown
      */
     record Plan(Optional<ScheduleSpec> timing, Optional<Integer> rule, long appliedAt) {
         static final Plan LEARNED = new Plan(Optional.empty(), Optional.empty(), 0);
@@ -59,7 +59,10 @@ record JobPolicy(
         return plan.timing.isEmpty();
     }
 
-    /** A ping must not loosen the schedule of a rule. */
+    /**
+     * Returns the configured grace period. A ping's value is ignored if a rule sets the schedule, because a ping must
+     * not relax a rule.
+     */
     Optional<Duration> grace() {
         return ofRules.grace().isPresent() || plan.rule.isPresent() ? ofRules.grace() : ofPings.grace();
     }
@@ -85,17 +88,20 @@ record JobPolicy(
                 && ofPings.runLabels().isEmpty();
     }
 
-    /** Returns the {@link KeyPatterns#runNumber} of a group; an empty text without automatic grouping. */
+    /**
+     * Returns the build number in a grouping key (see {@link KeyPatterns#runNumber}), or an empty string without
+     * automatic grouping.
+     */
     String runNumber(GroupingKey key) {
         return isAutomatic() ? KeyPatterns.runNumber(key) : "";
     }
 
-    /** Returns whether any matching group meets the schedule of the rule. */
+    /** Returns whether a run of any matching group satisfies the rule's schedule. */
     boolean isShared() {
         return plan.rule.isPresent() && isAutomatic();
     }
 
-    /** Returns whether a check is still expected after it has deleted its own groups. */
+    /** Returns whether a check is still expected to run after its groups have been deleted. */
     boolean outlastsDeletion() {
         return schedule.isPresent() && !eachGroup && !isShared();
     }

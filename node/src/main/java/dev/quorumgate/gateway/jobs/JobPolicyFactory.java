@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Makes the policies under the rules of a view. Equal ones are made once, because a schedule takes time to parse. For one thread. */
+/**
+ * Creates {@link JobPolicy} instances from the active rules. Equal policies are created only once, because parsing a
+ * schedule is slow. Not thread-safe.
+ */
 final class JobPolicyFactory {
     private final ActiveRules active;
     private final boolean judgesAny;
@@ -40,7 +43,7 @@ final class JobPolicyFactory {
         return active.document();
     }
 
-    /** Returns whether any rule has a key for jobs. */
+    /** Returns whether any rule has a job monitoring setting, such as a schedule or failure condition. */
     boolean judgesAny() {
         return judgesAny;
     }
@@ -53,7 +56,7 @@ final class JobPolicyFactory {
         return judgesAny ? document().first(key, setting, SelectorMatcher.DIRECT) : Optional.empty();
     }
 
-    /** Returns the policy of a group by its own pings. */
+    /** Returns a group's policy from the rules and the group's pings, ignoring the other groups of its check. */
     JobPolicy policyOf(Group group) {
         return !judgesAny && group.runs().stated().isEmpty()
                 ? JobPolicy.NONE
@@ -86,10 +89,10 @@ final class JobPolicyFactory {
                 List.of(position, ofRules, ofPings, eachGroup), any -> JobPolicy.of(plan, ofRules, ofPings, eachGroup));
     }
 
-    /** A rule that expects a job by its name. */
+    /** A rule that names a job exactly, and so expects the job to run even if it has no groups. */
     record Naming(GroupSelector selector, JobPolicy policy) {}
 
-    /** Leaves out the rules that an earlier one overrides. */
+    /** Returns the rules that expect the job by its exact name, except rules that an earlier rule overrides. */
     List<Naming> naming(String job) {
         if (!document().expectedJobs().contains(job)) {
             return List.of();

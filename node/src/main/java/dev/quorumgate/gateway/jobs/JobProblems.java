@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The jobs that need attention, for the metrics of the node. A job can be in both lists. Each has the latest problems first.
+ * The overdue and failing jobs, for the node's metrics. A job can be in both lists, and each list has the most recent
+ * problems first.
  *
- * @param overdue the time for which each job has been overdue
- * @param counts the ledgers of the jobs that have failed last, and then of others
- *
+ * @param overdue how long each job has been overdue
+ * @param counts the run counters by job, with the most recently failed jobs first
  */
 public record JobProblems(
         List<Map.Entry<String, Duration>> overdue,
@@ -26,10 +26,10 @@ public record JobProblems(
         List<JobAlert> alerts,
         List<Map.Entry<String, JobRunCounters>> counts,
         long nowNanos) {
-    /** The length of each list, which bounds the series of a scrape. */
+    /** The maximum length of each job list, which bounds the number of series in a scrape. */
     public static final int JOBS_MAX = 1000;
 
-    /** Each job gets its first alert before any gets a second one. */
+    /** The maximum number of alerts across all jobs. Every job gets its first alert before any job gets a second. */
     public static final int ALERTS_MAX = 2000;
 
     public static JobProblems of(StateView view, Instant now) {

@@ -37,12 +37,18 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the facts about the jobs of a view. Only this class knows its trees, and the rights of the client. For one thread. */
+/**
+ * Reads a job's groups, tombstones and run history from a state view. Hides the view's trees and the client's
+ * permissions from the code that evaluates jobs. Not thread-safe.
+ */
 final class JobReader {
-    /** An expired group without a schedule counts for this long. A weekly job has run again by then. */
+    /** How long an expired group without a schedule still affects its job. A weekly job has run again by then. */
     static final long UNEXPECTED_NANOS = Duration.ofDays(8).toNanos();
 
-    /** A few pushes within this time may be one run. They show as overdue for as long, and not for good. */
+    /**
+     * Pushes that span less than this many seconds may be a single run. An interval learned from them is dropped after
+     * the same time, so that the job does not stay overdue forever.
+     */
     private static final long STRETCH_SECONDS = 3600;
 
     private final StateView view;
@@ -54,11 +60,14 @@ final class JobReader {
     private final OverduePrefilter silence;
     private final Function<String, Optional<DueTime>> learnedDues = this::learnedDue;
 
-    // Lists ask for the jobs in their order.
+    // Cursors are efficient here, because lists look up jobs in sorted order.
     private final TreeCursor<String, PushHistory> histories;
     private final TreeCursor<String, JobRunCounters> ledgers;
 
-    /** When each job in a leaf is due by its history. Only the leaves of jobs that have pushed are computed again. */
+    /**
+     * The due time of each job in a tree leaf, according to its learned interval. Cached in the leaf, and recomputed
+     * only after one of the leaf's jobs has pushed.
+     */
     private record Learned(List<Optional<DueTime>> due) {
         static Learned of(Leaf<String, PushHistory> leaf) {
             return new Learned(IntStream.range(0, leaf.size())
@@ -68,7 +77,7 @@ final class JobReader {
         }
     }
 
-    /** Gets a job, with its state if a {@link JobStateFastPath} shows that. */
+    /** Receives each scanned job. The state is null if {@link JobStateFastPath} cannot determine it. */
     interface Visitor {
         void visit(String job, Job.@Nullable State state, long lastRunNanos);
     }
@@ -86,9 +95,9 @@ final class JobReader {
     }
 
     /**
-     * Visits each job that may exist.
+     * Visits every job that may exist.
      *
-     * @param onlyProblems whether it may pass over jobs without a problem, as each scrape does
+     * @param onlyProblems true if jobs that are neither failing nor overdue may be skipped, as in a scrape
      */
     void glance(boolean onlyProblems, Visitor visitor) {
         Map<String, Boolean> others = jobsBesideStoredGroups();
@@ -151,7 +160,10 @@ final class JobReader {
         return jobs;
     }
 
-    /** Returns the jobs about which more is known than their stored groups say, and whether that can be enough for them to exist. */
+    /**
+     * Returns the jobs that have group tombstones, refused pushes or job-wide settings. A job maps to true if that data
+     * may make it exist even without stored groups.
+     */
     private Map<String, Boolean> jobsBesideStoredGroups() {
         Map<String, Boolean> jobs = new HashMap<>();
         visit(
@@ -186,7 +198,10 @@ final class JobReader {
                 runLabels.joinsGroups() ? new RelevantGroupSelector.Counts(counts.stored(), 0, 0) : counts);
     }
 
-    /** Returns a job as if it had only this group, and the refusal from before a ping or a restore created it. */
+    /**
+     * Reads a job as if it had only the given group, including any push that was rejected before a ping or restore
+     * created the group.
+     */
     JobSnapshot readAlone(Group group) {
         List<GroupRuns> groups = new ArrayList<>(List.of(runs(group, GroupRuns.Presence.STORED)));
         Optional.ofNullable(view.history().refused().byKey().get(group.key()))
@@ -223,7 +238,7 @@ final class JobReader {
         visit(view.history().gone().byKey(), job, (group, facts) -> {
             GroupRuns gone = new GroupRuns(
                     group, group.isExpired() ? GroupRuns.Presence.EXPIRED : GroupRuns.Presence.DELETED, facts);
-            // A refused push can create a group without taking over its runs.
+            // A rejected push can recreate a group without inheriting the runs in its tombstone.
             Group stored = view.byKey().get(group.key());
             boolean counts = (stored == null || stored.lastRunNanos() == 0)
                     && (facts.policy().schedule().isPresent()
@@ -253,7 +268,10 @@ final class JobReader {
         return entry.isExpired(nowNanos) ? Optional.empty() : Optional.of(runs(group, GroupRuns.Presence.NEVER_STORED));
     }
 
-    /** Returns a check for each schedule that names the job, and has no group. A job whose groups were deleted has run nevertheless. */
+    /**
+     * Returns a placeholder check for each schedule that names the job but matches no group. The placeholder keeps the
+     * last run time of deleted groups.
+     */
     private List<Check> awaited(String job, List<Check> checks) {
         List<JobPolicyFactory.Naming> naming = rules.naming(job);
         Optional<Job.Description> stated =
@@ -314,7 +332,7 @@ final class JobReader {
                 .toList();
     }
 
-    /** Returns all keys under which something is known about a job, or about one of its checks. */
+    /** Returns every grouping key with stored data about a job, or about the check with the given key. */
     List<GroupingKey> keysOf(String job, Optional<GroupingKey> address) {
         List<GroupRuns> sample = new ArrayList<>();
         sample(job, RelevantGroupSelector.LATEST_MAX, false).finish(sample);
@@ -382,7 +400,7 @@ final class JobReader {
         }
     }
 
-    /** Returns those that format 8 has stored. */
+    /** Returns the job-wide ping settings stored by log format 8, if any. */
     private Optional<Job.Description> settingsOfJob(String job) {
         return ledger(job)
                 .description()
@@ -409,7 +427,10 @@ final class JobReader {
         return client.may(Permission.SCRAPE, key);
     }
 
-    /** The history and the ledger of a job have the runs of all its groups. */
+    /**
+     * Returns whether the client may scrape every group of a job. This is required to see the job's push history and
+     * run counters, which cover all its groups.
+     */
     boolean seesAllOf(String job) {
         return seesAll
                 || client.selectors(Permission.SCRAPE).stream()

@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the cluster knows about a job.
+ * The stored data from which a job's state is evaluated.
  *
- * @param checks of a large job, only those that can matter; see {@link RelevantGroupSelector}
- * @param learned the schedule that its history shows; it takes time, and many jobs do not need it
- * @param learnedDue the next run by that schedule
+ * @param checks the job's checks; for a large job, only those that can affect its state (see
+ *     {@link RelevantGroupSelector})
+ * @param learned the schedule learned from the push history; lazy, because it is slow to compute and many jobs do not
+ *     need it
+ * @param learnedDue when the next run is due according to the learned schedule
  */
 record JobSnapshot(
         String name,

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the state of a job without a {@link JobEvaluation}, if its groups are calm and have equal facts. That is true of most jobs, and five times as quick. */
+/**
+ * Determines a job's state without a full {@link JobEvaluation}, if its groups have no failures and equal policies.
+ * This applies to most jobs, and is five times faster.
+ */
 final class JobStateFastPath {
     private final String job;
     private final OverduePrefilter silence;
@@ -22,7 +25,10 @@ final class JobStateFastPath {
     private boolean hasSilent;
     private boolean mayBeRunning;
 
-    /** Whether all groups are one-offs of one team and environment, so that the latest meets the schedule for all. */
+    /**
+     * Whether all groups are one-offs of the same team and environment, so that the latest group satisfies the schedule
+     * for all.
+     */
     private boolean areOneOffs;
 
     private List<Label> scope = List.of();
@@ -71,7 +77,7 @@ final class JobStateFastPath {
                 && !GroupRuns.mayHaveRepeated(group, facts.policy().interval().toNanos() / 2);
     }
 
-    /** Returns null if it takes a verdict. */
+    /** Returns the job's state, or null if a full {@link JobEvaluation} is needed. */
     Job.@Nullable State state(
             List<JobPolicyFactory.Naming> naming, Function<String, Optional<DueTime>> learnedDue, Instant now) {
         JobPolicy policy = facts.policy();

@@ -7,11 +7,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds the last success of a check. Successful pushes leave no record of their own, so it can be unknown. */
+/**
+ * Finds when a check last succeeded. The time can be unknown, because successful pushes are not recorded individually.
+ */
 final class LastSuccessFinder {
     private LastSuccessFinder() {}
 
-    /** @param runs the check's latest runs; an empty list if successful ones may be missing from them */
+    /**
+     * Returns when the check last succeeded, or empty if it never has or the time is unknown.
+     *
+     * @param runs supplies the check's latest runs, or an empty list if successful runs may be missing from the history
+     */
     static Optional<Instant> lastOf(CheckRuns check, Supplier<List<PastRun>> runs) {
         Stream<Long> ofGroups = check.check().groups().stream().map(GroupRuns::lastSuccessNanos);
         if (check.isCalm() || check.check().latest().facts().lastSuccess().isPresent()) {

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Marks the runs of a job that some of its checks have missed. Times are Unix seconds. */
+/**
+ * Marks a run in a job's timeline as missed if some of the job's checks did not take part in it. Times are Unix
+ * seconds.
+ */
 final class MissedRuns {
     private record Absence(GroupingKey check, long from, long until) {}
 
@@ -43,7 +46,7 @@ final class MissedRuns {
             all.add(new Absence(key, expected.due().expected() - slack, Long.MAX_VALUE));
         }
         if (check.check().groups().size() > RunTimeline.LENGTH && check.longestPauseSeconds() < 3 * slack) {
-            return; // no gap among its latest runs
+            return; // no gap between the check's latest runs
         }
         for (PushHistory.Pause pause :
                 RunTimeline.historyOf(check).map(PushHistory::pauses).orElse(List.of())) {

@@ -7,14 +7,20 @@ import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Says cheaply which groups may be overdue by themselves, so that the others need no judgement. It errs towards yes. For one thread. */
+/**
+ * Cheaply tests whether an individual group may be overdue, so that the other groups need no full evaluation. May
+ * return false positives. Not thread-safe.
+ */
 final class OverduePrefilter {
-    /** A check has shown its pace after five runs. */
+    /** The number of gaps between runs, and so five runs, after which a check counts as running regularly. */
     private static final int PAUSES_MIN = 4;
 
     private final Instant now;
 
-    /** A later run is never due earlier, so a few computations decide for all groups of a policy. */
+    /**
+     * The last-run times known to be overdue or on time under each policy. A later run never has an earlier deadline,
+     * so a few computations cover all groups with that policy.
+     */
     private final IdentityHashMap<JobPolicy, Bounds> known = new IdentityHashMap<>();
 
     private static final class Bounds {
@@ -26,9 +32,12 @@ final class OverduePrefilter {
         this.now = now;
     }
 
-    /** Returns when runs with this longest pause have been missing for too long, in Unix seconds; never if they are too few. */
+    /**
+     * Returns when a group becomes overdue given its longest gap between runs, in Unix seconds. Returns
+     * {@code Long.MAX_VALUE} if it has too few runs, unless {@code eachGroup} is set.
+     */
     static long overdueAt(long firstNanos, long lastNanos, long pauseSeconds, boolean eachGroup) {
-        // The longest pause exceeds the usual one.
+        // Allow half a gap less, because the longest gap exceeds the typical gap.
         boolean isRegular = pauseSeconds > 0
                 && 2 * TimeUnit.NANOSECONDS.toSeconds(lastNanos - firstNanos) >= (2 * PAUSES_MIN - 1) * pauseSeconds;
         return isRegular || eachGroup
@@ -40,7 +49,10 @@ final class OverduePrefilter {
         return overdueAt(pace.firstNanos(), pace.lastNanos(), pace.longestPauseSeconds(), false);
     }
 
-    /** While other groups meet its rule, only a schedule from its pings or its own pace can make a group overdue. */
+    /**
+     * Returns whether a group may be overdue while other groups satisfy its rule's schedule. Under a shared schedule,
+     * only the group's ping schedule or run intervals can cause that.
+     */
     boolean mayBeOverdueAlone(Group group, JobPolicy policy) {
         boolean hasOwnDeadline = !policy.isShared()
                 || policy.ofPings().timing().isPresent()

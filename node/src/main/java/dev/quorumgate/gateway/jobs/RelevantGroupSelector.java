@@ -17,19 +17,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the groups of a job that its state can depend on, because it may have 100,000. These are the ones that show a failure, the ones that
- * may be overdue, and the latest ones among those with equal facts. For one use.
+ * Selects the groups that can affect a job's state, because a job may have 100,000 groups. Keeps the groups that have a
+ * failure or may be overdue, and the latest groups of each bucket (a set of groups with equal policies). Single-use.
  */
 final class RelevantGroupSelector {
     static final int LATEST_MAX = 100;
     private static final int SILENT_MAX = 1000;
 
-    /** With more kinds, most addresses or scopes may have a single group, and a sample of each kind would be the whole job. */
+    /**
+     * The bucket count from which sampling gets stricter. With this many, most check keys or teams may have a single
+     * group, so sampling each bucket would keep the whole job.
+     */
     private static final int KINDS_MAX = 100;
 
     private static final int LATEST_OF_A_SCOPE_MIN = 20;
 
-    /** The number of stored groups, and that of the checks that were left out: all of them, and those that may be overdue. */
+    /**
+     * The counts of a job's groups and checks after sampling.
+     *
+     * @param stored the number of stored groups
+     * @param omitted the number of checks omitted from the sample
+     * @param omittedSilent the number of omitted checks that may be overdue
+     */
     record Counts(int stored, int omitted, int omittedSilent) {}
 
     private final OverduePrefilter silence;
@@ -37,7 +46,10 @@ final class RelevantGroupSelector {
     private final List<GroupRuns> kept = new ArrayList<>();
     private final Map<Kind, Alike> byFacts = new HashMap<>();
 
-    /** The kind that each address with a wildcard had last. Hashing all facts of each group takes much longer. */
+    /**
+     * The bucket last used for each wildcard check key, by the key's hash. Hashing each group's whole policy is much
+     * slower.
+     */
     private final Map<Long, Alike> byAddress = new HashMap<>();
 
     private @Nullable Alike previous;
@@ -46,7 +58,10 @@ final class RelevantGroupSelector {
     private final UniqueHashFinder addressCensus;
     private final UniqueHashFinder scopeCensus;
 
-    /** Only the latest one-offs of a team or an environment matter, and other groups must not displace them. */
+    /**
+     * Identifies groups that are sampled together. One-offs get a bucket per team and environment, so that other groups
+     * cannot evict the latest one-offs.
+     */
     private record Kind(GroupPolicy facts, List<Label> scope, boolean isOneOff) {}
 
     private final class Alike {
@@ -57,7 +72,10 @@ final class RelevantGroupSelector {
         int silentCount;
         long droppedBeforeNanos;
 
-        /** Whether each group has had one run, and holds nothing else that the state of its check could depend on. */
+        /**
+         * Whether every group in the bucket has run exactly once, and has no other data that could affect its check's
+         * state.
+         */
         boolean areSingleRuns = true;
 
         Alike(Kind kind) {
@@ -74,7 +92,10 @@ final class RelevantGroupSelector {
                     : Math.max(LATEST_OF_A_SCOPE_MIN, checksMax / scopes);
         }
 
-        /** A check that has never failed needs only its first run, for its age, and the runs that its strip shows. */
+        /**
+         * Keeps only the first run, which gives the check's age, and the runs shown in the timeline. A check that has
+         * never failed needs no others.
+         */
         void dropMiddle() {
             if (areSingleRuns && latest.size() > RunTimeline.LENGTH) {
                 latest.sort(GroupRuns.OLDEST_FIRST);
@@ -82,7 +103,10 @@ final class RelevantGroupSelector {
             }
         }
 
-        /** Pods come in the order of time, for which a sort now and then is quicker than a heap. */
+        /**
+         * Drops the oldest groups beyond the bucket's capacity. Pods arrive in time order, so an occasional sort is
+         * faster than a heap.
+         */
         void trim() {
             if (latest.size() > max()) {
                 latest.sort(
@@ -93,7 +117,11 @@ final class RelevantGroupSelector {
         }
     }
 
-    /** @param wholeJob visits all groups of the job once more */
+    /**
+     * Creates a selector for one job.
+     *
+     * @param wholeJob iterates over all the job's groups, in case a second pass is needed
+     */
     RelevantGroupSelector(OverduePrefilter silence, int checksMax, Consumer<BiConsumer<Group, GroupPolicy>> wholeJob) {
         this.addressCensus = new UniqueHashFinder(hashes -> wholeJob.accept((group, facts) ->
                 hashes.accept(facts.address() == 0 ? group.key().hash64() : facts.address())));
@@ -109,7 +137,7 @@ final class RelevantGroupSelector {
 
     void offer(Group group, GroupRuns.Presence presence, GroupPolicy facts) {
         stored += presence == GroupRuns.Presence.STORED ? 1 : 0;
-        // The only group of a job needs no table.
+        // Keeping the first group avoids creating a bucket for a single-group job.
         if (!facts.isCalm() || (kept.isEmpty() && facts.address() == 0)) {
             keep(new GroupRuns(group, presence, facts));
             return;
@@ -155,7 +183,10 @@ final class RelevantGroupSelector {
         return alike;
     }
 
-    /** The only group of an address is sampled like one without a star, and the only one of a scope like a lasting check. */
+    /**
+     * Returns the key of the bucket in which a group is sampled. Once there are many buckets, the only group of a check
+     * is treated as having no wildcard, and the only group of a team or environment as a recurring check.
+     */
     private Kind kindOf(Group group, GroupPolicy facts) {
         if (facts.address() != 0 && !(hasManyKinds() && addressCensus.isUnique(facts.address()))) {
             return new Kind(facts, List.of(), /* isOneOff= */ false);
@@ -177,7 +208,7 @@ final class RelevantGroupSelector {
         return byFacts.size() >= KINDS_MAX;
     }
 
-    /** Adds the chosen groups to a list. Those with equal facts are adjacent. */
+    /** Appends the selected groups to {@code groups}, with equal policies adjacent, and returns the counts. */
     Counts finish(List<GroupRuns> groups) {
         groups.addAll(kept);
         Set<Long> troubled = kept.stream().map(each -> each.facts().address()).collect(Collectors.toSet());

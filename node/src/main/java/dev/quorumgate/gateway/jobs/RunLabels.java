@@ -12,15 +12,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the addresses within a job. The run labels of a ping also apply to the other groups that differ only in these labels. */
+/**
+ * Assigns a job's groups to checks according to {@code run_labels}. The run labels sent with one group's ping also
+ * apply to the groups that differ from it only in those labels.
+ */
 final class RunLabels {
-    /** Each list costs time for each group. Further ones apply only to the groups that state them. */
+    /**
+     * The maximum number of distinct {@code run_labels} lists applied across groups, because each list costs time per
+     * group. Further lists apply only to the groups that sent them.
+     */
     private static final int LISTS_MAX = 8;
 
-    /** The addresses for each list of run labels, with the time of the latest ping that stated it. */
+    /** The check keys for each {@code run_labels} list, with the time of the latest ping that sent the list. */
     private final Map<List<String>, Map<CheckKey, Long>> addresses = new LinkedHashMap<>();
 
-    /** For each address whose list a ping has replaced, the new list. */
+    /** The new {@code run_labels} for each check key whose list a ping has replaced. */
     private final Map<CheckKey, List<String>> replacements = new HashMap<>();
 
     private final Map<Long, CheckKey> byHash = new HashMap<>();
@@ -41,7 +47,9 @@ final class RunLabels {
         }
     }
 
-    /** A ping replaces the run labels of the check that it has belonged to. */
+    /**
+     * Registers the {@code run_labels} from a group's ping, replacing the list of the check that the group belonged to.
+     */
     private void state(GroupRuns group) {
         List<String> names = group.facts().stated().runLabels().orElseThrow();
         addresses.forEach((earlier, keys) -> {
@@ -64,7 +72,10 @@ final class RunLabels {
         }
     }
 
-    /** Returns whether groups outside the sample may be parts of known checks. */
+    /**
+     * Returns whether pings have set non-empty {@code run_labels}, so that groups omitted by sampling may belong to
+     * checks in the sample.
+     */
     boolean joinsGroups() {
         return addresses.keySet().stream().anyMatch(names -> !names.isEmpty());
     }
@@ -88,7 +99,10 @@ final class RunLabels {
         return byAddress;
     }
 
-    /** If several lists cover a group, the latest wins. So a completed list merges the checks of an incomplete one. */
+    /**
+     * Returns the key of the check that a group belongs to. If several {@code run_labels} lists cover the group, the
+     * latest wins, so completing a list merges the checks that the incomplete list created.
+     */
     CheckKey addressOf(GroupingKey key, GroupPolicy facts) {
         JobPolicy policy = facts.policy();
         if (policy.eachGroup() || policy.ofRules().runLabels().isPresent()) {
@@ -123,7 +137,7 @@ final class RunLabels {
                 : CheckKey.without(key, names);
     }
 
-    /** Returns the address by the group's own settings. */
+    /** Returns the check key according to the group's policy alone, ignoring other groups' pings. */
     private CheckKey ownAddress(GroupingKey key, GroupPolicy facts) {
         return facts.address() == 0
                 ? new CheckKey(key)

@@ -28,22 +28,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On the leader: proposes to forget the gone groups on which no state depends. Otherwise the pods of a frequent job would displace the hosts
- * of a nightly one. The state machine knows no addresses, so these can change in any release.
+ * Runs on the leader, and proposes removing the tombstones of expired and deleted groups that no longer affect any job
+ * state. Otherwise the pods of a frequent job would evict the hosts of a nightly job. The state machine knows nothing
+ * about check keys, so their definition can change in any release.
  */
 public record RunPruner(
         Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
     public static final long PAUSE_MILLIS = 60_000;
 
-    /** Fewer are not worth an entry of the log. */
+    /** The minimum number of removable tombstones that justifies a Raft log entry. */
     private static final int FORGOTTEN_MIN = 20;
 
-    /** A new host has run again after this many intervals, even over a weekend. */
+    /**
+     * The number of job intervals for which a check's tombstones are kept. A new host has run again by then, even over
+     * a weekend.
+     */
     private static final int INTERVALS_KEPT = 4;
 
     private static final Logger logger = LoggerFactory.getLogger(RunPruner.class);
 
-    /** Is to be called after each pause. It waits for its command. */
+    /**
+     * Prunes unneeded tombstones, blocking until the command completes. Call it every {@link #PAUSE_MILLIS}
+     * milliseconds.
+     */
     public void run(Instant now) {
         StateView view = latest.get();
         if (view.format() < LogFormat.CHECKS || !leads.getAsBoolean()) {
@@ -98,7 +105,10 @@ public record RunPruner(
         }
     }
 
-    /** These are the latest groups, the latest success and failure of each source, and the groups that have settings which later ones lack. */
+    /**
+     * Visits the groups that a check still needs: the latest groups, the latest success and failure of each result
+     * source, and groups with settings that later groups lack.
+     */
     private static void forEachNeeded(CheckRuns check, Consumer<GroupingKey> action) {
         List<GroupRuns> groups = check.check().groups();
         groups.stream()
@@ -110,7 +120,7 @@ public record RunPruner(
                 .forEach(report ->
                         lastResults.put(List.of(report.source(), report.isFailure(), report.counts()), report.key()));
         lastResults.values().forEach(action);
-        // Pods that die one after the other are noticed by the oldest start.
+        // When pods die one after another, the oldest unfinished start reveals the failure.
         check.runningSince()
                 .ifPresent(since -> groups.stream()
                         .filter(each -> !each.pings().open().isEmpty()

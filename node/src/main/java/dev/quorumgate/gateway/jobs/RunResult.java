@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a run in one group. Times are Unix nanoseconds.
  *
- * @param startNanos 0 if it is not known
- * @param timeNanos its end; its start if it has never ended
- * @param host as the client has named it; it may be empty
- * @param fault null for a success
- * @param counts false for a failure that has ended with its group or its rule, and that only the strip still shows
+ * @param startNanos when the run started, or 0 if unknown
+ * @param timeNanos when the run ended, or when it started if it never finished
+ * @param host the host name sent by the client; may be empty
+ * @param fault why the run failed, or null if it succeeded
+ * @param counts false for a failure that was cleared by deleting its group or changing its rule, and appears only in
+ *     the timeline
  */
 record RunResult(
         Source source,
@@ -27,10 +28,13 @@ record RunResult(
         boolean counts) {
     static final Comparator<RunResult> OLDEST_FIRST = Comparator.comparingLong(RunResult::timeNanos);
 
-    /** Kubernetes waits longer before a retry. */
+    /** Pods that start within this time count as parallel, because Kubernetes waits longer before a retry. */
     private static final long BACKOFF_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** A success ends only a failure of its own source. So a good ping does not hide a refused push. */
+    /**
+     * The kind of event that produced a result. A success clears only failures from the same source, so a successful
+     * ping does not hide a rejected push.
+     */
     enum Source {
         REFUSAL,
         LAST_SUCCESS,
@@ -38,7 +42,7 @@ record RunResult(
         PROCESS,
         PING;
 
-        /** Returns whether each failure is one run, which {@code fail_after} counts. */
+        /** Returns whether each failure from this source is a separate run that counts toward {@code fail_after}. */
         boolean hasRuns() {
             return this != REFUSAL && this != LAST_SUCCESS;
         }
@@ -52,7 +56,10 @@ record RunResult(
         return startNanos == 0 ? timeNanos : startNanos;
     }
 
-    /** Joins the reports of one source that overlap, and returns one for each run: a failed one, if it has any. Both lists begin with the oldest. */
+    /**
+     * Merges overlapping results from one source into one result per run, which is a failure if any merged result
+     * failed. Input and output are ordered oldest first.
+     */
     static List<RunResult> runs(List<RunResult> reports, JobPolicy policy) {
         List<RunResult> runs = new ArrayList<>();
         long firstEnd = 0;
@@ -72,7 +79,7 @@ record RunResult(
         return runs;
     }
 
-    /** Returns how long after a pod that never ended this one may start, and still be a part of its run. */
+    /** Returns how long after an unfinished pod this result's pod may start, and still belong to the same run. */
     private long startsBeside(RunResult earlier, JobPolicy policy) {
         if (!earlier.isUnfinished() || key.equals(earlier.key)) {
             return 0;
@@ -88,7 +95,10 @@ record RunResult(
         return fault != null && fault.cause() == FailureCause.Cause.UNFINISHED;
     }
 
-    /** The results of one group follow each other. Processes share a group, and a run that hangs has no end to follow. */
+    /**
+     * Returns whether this result is a later run of the same group as {@code earlier}. A group's runs are sequential,
+     * except for OTLP processes, which share a group, and unfinished runs.
+     */
     private boolean repeats(RunResult earlier) {
         return key.equals(earlier.key) && source != Source.PROCESS && !earlier.isUnfinished();
     }

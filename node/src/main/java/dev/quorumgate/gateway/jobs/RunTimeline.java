@@ -26,13 +26,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the latest runs of a job or a check. Its pushes come in bursts, and each burst is a run on all its hosts. The reports say what became of
- * a burst, and the schedule adds the runs that were missed between two. Times are Unix seconds. For one use.
+ * Reconstructs the latest runs of a job or check for display. Pushes arrive in bursts, and each burst is one run across
+ * all hosts. The recorded results give each burst's outcome, and the schedule adds the runs missed between bursts.
+ * Times are Unix seconds. Single-use.
  */
 final class RunTimeline {
     static final int LENGTH = 20;
 
-    /** A longer pause always separates two runs. */
+    /** A gap between pushes of more than this many seconds always separates two runs. */
     private static final long BURST_GAP_MAX = 3600;
 
     private static final long PUSH_TO_PING_SECONDS = 10;
@@ -47,16 +48,22 @@ final class RunTimeline {
 
     private final Set<Long> reported = new HashSet<>();
 
-    /** Before this time, some group has forgotten its failures. */
+    /**
+     * The time before which the timeline is unreliable, because some group has evicted older failures from its history.
+     */
     private long horizon;
 
-    /** A check that runs twice within a burst makes two cells of it. Each cell has the reports of one run. */
+    /**
+     * Pushes that arrived close together.
+     *
+     * @param cells the results for each timeline bar. A burst has several bars if a check ran more than once within it
+     */
     private record Burst(long first, long last, List<List<RunResult>> cells) {
         Burst(long first, long last) {
             this(first, last, new ArrayList<>());
         }
 
-        /** A long run is punctual if it has started in time. */
+        /** Returns the earliest start time in the burst, because a long run is on time if it started on time. */
         long begin() {
             return cells.stream()
                     .flatMap(List::stream)
@@ -84,7 +91,7 @@ final class RunTimeline {
         checks.forEach(this::add);
     }
 
-    /** Returns the times of a check; empty if its good pushes have left no record. */
+    /** Returns a check's run times, or empty if its successful pushes were not recorded. */
     static Optional<PushHistory> historyOf(CheckRuns check) {
         boolean isComplete = check.check().groups().size() > 1
                 || check.reports().stream()
@@ -97,12 +104,17 @@ final class RunTimeline {
                 : check.check().latest().group().runs().times();
     }
 
-    /** @param hasSeveral whether the expectation may be that of one check, while others have run */
+    /**
+     * Returns the timeline of a whole job, oldest run first.
+     *
+     * @param hasSeveral true if the job has several expected runs, so that one check may be overdue while others have
+     *     run
+     */
     List<PastRun> ofJob(boolean hasSeveral) {
         return runs(!hasSeveral && isAwaited(), history.isPresent());
     }
 
-    /** A check has missed nothing before it joined. */
+    /** Returns the timeline of one check, oldest run first. No runs count as missed before the check's first report. */
     List<PastRun> ofCheck() {
         return runs(isAwaited(), /* beginsWithSchedule= */ false);
     }
@@ -114,7 +126,7 @@ final class RunTimeline {
                 .isPresent();
     }
 
-    /** Returns the runs, the oldest one first. */
+    /** Returns the latest reported and missed runs, oldest first. */
     private List<PastRun> runs(boolean isAwaited, boolean beginsWithSchedule) {
         List<PastRun> runs = new ArrayList<>();
         long since = expectation.map(Job.Expectation::since).orElse(0L);
@@ -125,9 +137,9 @@ final class RunTimeline {
                 break;
             }
             if (burst.cells.isEmpty() && (reported.contains(burst.last) || (burst.first >= next && !runs.isEmpty()))) {
-                continue; // a part of a run that has its cell in another burst
+                continue; // part of a run whose bar is in another burst
             }
-            // Without a history, the runs between the known ones may have taken place.
+            // Without a push history, unrecorded runs may have occurred between the known runs.
             if (expectation.isPresent() && (runs.isEmpty() ? !isAwaited : history.isPresent())) {
                 runs.addAll(
                         0, missed(expectation.get(), runs.isEmpty() ? burst.last : Math.max(burst.last, since), next));
@@ -171,7 +183,10 @@ final class RunTimeline {
         }
     }
 
-    /** Each end of a ping is a run. The other reports belong to the ping of their run, if it has one. */
+    /**
+     * Adds a check's results to the timeline. Each end ping is a run, and other results join the ping of the same run,
+     * if any.
+     */
     private void add(CheckRuns check) {
         check.reports().stream()
                 .filter(report -> report.source().hasRuns())
@@ -222,7 +237,10 @@ final class RunTimeline {
         return cell.isPresent();
     }
 
-    /** Returns the cells by the times of these reports. A run can have many pushes, but only one end. */
+    /**
+     * Assigns results to timeline bars, and returns the bars by result time. A run can have many pushes, but only one
+     * end ping.
+     */
     private NavigableMap<Long, List<RunResult>> place(CheckRuns check, List<RunResult> reports) {
         Map<GroupingKey, Long> firstRuns =
                 check.check().hasContainers() ? check.check().firstRuns() : Map.of();
@@ -233,7 +251,7 @@ final class RunTimeline {
         int position = 0;
         for (RunResult report : reports) {
             Burst burst = burstOf(report);
-            // A container from an earlier run is a replica, and no retry.
+            // A container that reported in an earlier run is a replica, not a retry.
             long firstRun = seconds(firstRuns.getOrDefault(report.key(), 0L));
             boolean isReplica = firstRun != 0 && firstRun < burst.first && !Objects.equals(report.key(), previousKey);
             boolean isNewRun =
@@ -251,7 +269,7 @@ final class RunTimeline {
     private Burst burstOf(RunResult report) {
         long time = seconds(report.timeNanos());
         Map.Entry<Long, Burst> before = bursts.floorEntry(time);
-        // The history has the first export of a process.
+        // The push history records the first export of an OTLP process.
         if (before != null
                 && (time < before.getValue().last + gap
                         || (report.source() == RunResult.Source.PROCESS
@@ -280,7 +298,10 @@ final class RunTimeline {
                         .toList();
     }
 
-    /** The latest failure speaks for a run, or else its latest report. */
+    /**
+     * Combines the results of one run into a {@link PastRun}, represented by the latest failure, or by the latest
+     * result if none failed.
+     */
     static PastRun runOf(List<RunResult> cell) {
         RunResult shown =
                 Collections.max(cell, Comparator.comparing(RunResult::isFailure).thenComparing(RunResult.OLDEST_FIRST));
@@ -308,14 +329,14 @@ final class RunTimeline {
         return report.startNanos() != 0 && report.source() != RunResult.Source.LAST_SUCCESS;
     }
 
-    /** Returns the last runs that were missed between two times. A long silence is searched from its end. */
+    /** Returns the latest runs missed between two times. A long gap is searched from its end. */
     private List<PastRun> missed(Job.Expectation expectation, long after, long before) {
         long interval = Math.max(1, expectation.schedule().interval().toSeconds());
         for (long steps = 2 * LENGTH; ; steps *= 4) {
             long from = after + Math.max(0, (before - after) / interval - steps) * interval;
             List<PastRun> missed = new ArrayList<>();
             DueTime due = expectation.schedule().after(from).with(expectation.grace());
-            // After missed runs, the one that is due now is not awaited either.
+            // After missed runs, the run that is currently due also counts as missed.
             while ((isMissed(expectation, due, before)
                             || (!missed.isEmpty()
                                     && !expectation.due().isOverdue(now)
@@ -331,7 +352,10 @@ final class RunTimeline {
         }
     }
 
-    /** The grace of a frequent cron job is longer than its pauses, and the next run does not make up for one that was left out. */
+    /**
+     * Returns whether a due run was missed, given when the next run occurred. A frequent cron job's grace period
+     * exceeds its interval, but the next scheduled run does not make up for a skipped run.
+     */
     private static boolean isMissed(Job.Expectation expectation, DueTime due, long nextRun) {
         return due.overdue() < nextRun
                 || expectation

@@ -19,11 +19,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Says why a check has its state, what will end it, and which setting it may need. The sentences have no times, which a page shows in local time. */
+/**
+ * Explains to users why a check is in its state, what will clear the state, and which settings may help. The messages
+ * contain no timestamps, because the web UI shows those in local time.
+ */
 record StateExplanations(JobEvaluation verdict) {
     private static final int COMPARED_MAX = 20;
 
-    /** Runs that span this time have included a weekend. */
+    /** The time span after which a run history is known to include a weekend. */
     private static final Duration WEEK_OF_RUNS = Duration.ofDays(6).minusHours(2);
 
     String of(CheckRuns check) {
@@ -88,7 +91,7 @@ record StateExplanations(JobEvaluation verdict) {
                 .orElse(check.policy().isLearned() ? "the learned interval" : "the schedule set by a ping");
     }
 
-    /** Returns whether a check would be overdue if its rule judged it alone. */
+    /** Returns whether a check would be overdue if other groups could not satisfy its rule's schedule. */
     boolean isSilent(CheckRuns check) {
         return check.policy().isShared()
                 && verdict.stateOf(check) == Job.State.OK
@@ -110,7 +113,10 @@ record StateExplanations(JobEvaluation verdict) {
         return advice;
     }
 
-    /** The rule must match no other check, or that would meet its schedule. */
+    /**
+     * Suggests an {@code expected_every} setting based on the learned interval. The suggested rule must match no other
+     * check, whose runs would satisfy the schedule.
+     */
     private Optional<Job.Advice> scheduleFor(CheckRuns check, PushHistory history, Duration learned) {
         boolean isOneOfSeveral =
                 verdict.checks().size() > 1 && !verdict.checks().stream().allMatch(CheckRuns::isOneOff);
@@ -119,7 +125,7 @@ record StateExplanations(JobEvaluation verdict) {
         long last = TimeUnit.NANOSECONDS.toSeconds(isOneOfSeveral ? check.lastRunNanos() : verdict.lastRunNanos());
         if ((isOneOfSeveral && check.isOneOff())
                 || (learned.toHours() >= 6 && age < WEEK_OF_RUNS.toSeconds())
-                || check.longestPauseSeconds() > every.after(0).overdue() // an agent of a pool
+                || check.longestPauseSeconds() > every.after(0).overdue() // an agent in a pool
                 || every.after(last).isOverdue(verdict.now()) != (verdict.stateOf(check) == Job.State.OVERDUE)) {
             return Optional.empty();
         }
@@ -151,7 +157,10 @@ record StateExplanations(JobEvaluation verdict) {
                 .flatMap(names -> merging(check, names));
     }
 
-    /** A merge would hide a dead check if it has ever run beside another one, or is a CronJob of its own. */
+    /**
+     * Suggests {@code run_labels} that merge a check with its apparent successors. Returns empty if the checks have
+     * ever run concurrently or are separate CronJobs, because merging would hide a dead check.
+     */
     private Optional<Job.Advice> merging(CheckRuns check, List<String> names) {
         List<Label> match =
                 CheckKey.without(check.check().key().labels(), names).labels().labels();
@@ -174,7 +183,10 @@ record StateExplanations(JobEvaluation verdict) {
                 .filter(any -> takeTurns);
     }
 
-    /** Includes the labels with a star, because a list replaces the default. */
+    /**
+     * Returns the names of the labels in which two checks differ. Includes wildcard labels, because {@code run_labels}
+     * replaces automatic grouping.
+     */
     private static List<String> differingLabels(CheckRuns one, CheckRuns other) {
         List<Label> shared = one.check().lastingLabels();
         shared.retainAll(other.check().lastingLabels());

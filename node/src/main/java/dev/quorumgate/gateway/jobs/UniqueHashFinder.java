@@ -6,7 +6,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the hashes that occur only once in a sequence. It reads the sequence on first use. For one thread. */
+/** Finds the hashes that occur only once in a sequence. Reads the sequence lazily, on first use. Not thread-safe. */
 final class UniqueHashFinder {
     private static final int RECENT_SLOTS = 1 << 13;
 
@@ -17,7 +17,7 @@ final class UniqueHashFinder {
         this.sequence = sequence;
     }
 
-    /** @param hash must occur in the sequence */
+    /** Returns whether the hash occurs exactly once. The hash must be in the sequence. */
     boolean isUnique(long hash) {
         if (sorted == null) {
             sorted = read();
@@ -26,7 +26,7 @@ final class UniqueHashFinder {
         return (at == 0 || sorted[at - 1] != hash) && (at == sorted.length - 1 || sorted[at + 1] != hash);
     }
 
-    /** Two copies of a hash are enough, so most further ones need not be sorted. */
+    /** Reads and sorts the hashes. Two copies prove a duplicate, so most further copies are dropped before sorting. */
     private long[] read() {
         long[] recent = new long[RECENT_SLOTS];
         int[] copies = new int[RECENT_SLOTS];

@@ -1,6 +1,6 @@
 /**
- * Whether jobs have run, and whether they worked. These are conclusions from a view and the time, and nothing here is stored.
- * {@code docs/internals/jobs.md} shows how the classes collect, judge and show.
+ * Job monitoring: determines whether jobs ran on time and succeeded. All results are derived from a state view and the
+ * current time, and none are stored. {@code docs/internals/jobs.md} shows how the classes fit together.
  */
 @NullMarked
 package dev.quorumgate.gateway.jobs;

@@ -5,5 +5,5 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.StateView;
 import java.util.List;
 
-/** The effect that a request with several pushes would have on a view. */
+/** The simulated effect of a multi-push request: its outcome, and the state view before and after. */
 public record DryRun(List<Command.Push> pushes, Outcome outcome, StateView before, StateView after) {}

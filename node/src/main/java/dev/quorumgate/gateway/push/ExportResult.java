@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The result of an OTLP export that its sender must not repeat.
+ * The final result of an OTLP export, which the sender must not retry.
  *
- * @param points the number of all its points
- * @param forgotten the number of refused points whose sender may have been forgotten
- * @param refusals one for each of the first resources with refused points
- *
+ * @param points the total number of data points in the export
+ * @param forgotten the number of points rejected because their sender may have been evicted
+ * @param refusals one rejection per resource with rejected points, for the first few resources
  */
 public record ExportResult(
         long points, RefusedPoints refused, long forgotten, List<PushResult.Refused> refusals, List<Warning> warnings) {
@@ -31,7 +30,7 @@ public record ExportResult(
                 Warning.distinct(warnings, other.warnings));
     }
 
-    /** Returns whether the client had no right for any of its points. */
+    /** Returns whether every data point was rejected for lack of permission. */
     boolean isForbidden() {
         return points > 0
                 && refused.count() == points

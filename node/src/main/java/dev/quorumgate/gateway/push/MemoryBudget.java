@@ -12,14 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Limits the memory that all requests use together. Some is reserved for small requests, and a request that is alone may exceed the limit, or
- * it could never succeed. Requests can wait for memory, in the order of their arrival. Thread-safe.
+ * Limits the total memory used by concurrent requests. A separate pool is reserved for small requests. A request that
+ * runs alone may exceed the limit, because it could otherwise never succeed. Requests can wait for memory in FIFO
+ * order. Thread-safe.
  */
 public final class MemoryBudget {
-    /** What small requests may use in addition, as a part of the limit. */
+    /** The extra pool for small requests is the limit divided by this value. */
     private static final int RESERVED_PART = 8;
 
-    /** A request is small if it uses at most this part of the limit. */
+    /** A request is small if it uses at most the limit divided by this value. */
     private static final int SMALL_PART = 64;
 
     private final long limit;
@@ -31,12 +32,16 @@ public final class MemoryBudget {
 
     private record Waiting(Share share, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> turn) {}
 
-    /** Creates the budget for bodies that are parsed. */
+    /** Creates the budget for parsing request bodies. */
     public static MemoryBudget forParsing(HeapBudgets plan) {
         return new MemoryBudget(plan.bytesOf(HeapBudgets.Part.PARSING), plan.parsedAloneBytes());
     }
 
-    /** @param aloneMax what a single request may use */
+    /**
+     * Creates a budget of {@code limit} bytes.
+     *
+     * @param aloneMax the maximum number of bytes that a single request may use
+     */
     public MemoryBudget(long limit, long aloneMax) {
         this.limit = limit;
         this.aloneMax = aloneMax;
@@ -53,7 +58,7 @@ public final class MemoryBudget {
         }
     }
 
-    /** The memory of one request; free again when it is closed. Used by one thread at a time. */
+    /** The memory held by one request, which is released on close. Used by one thread at a time. */
     public final class Share implements AutoCloseable {
         private Pool pool = reserved;
         private long own;
@@ -61,9 +66,10 @@ public final class MemoryBudget {
         private boolean wasShort;
 
         /**
-         * Uses more memory, without waiting.
+         * Acquires additional memory without waiting. Acquires nothing on failure.
          *
-         * @throws RequestException if there is too little now (503), or never enough (413); nothing more is used then
+         * @throws RequestException if too little memory is free (503), or the request exceeds the per-request maximum
+         *     (413)
          */
         public void take(long bytes) {
             long wanted = needed + bytes;
@@ -86,10 +92,11 @@ public final class MemoryBudget {
         }
 
         /**
-         * Sets memory aside for later calls of {@link #take}, as soon as it is free. This share must be unused.
+         * Reserves memory for later calls to {@link #take}, as soon as it is free. This lease must be unused.
          *
-         * @param bodyBytes what the request holds while it waits. If those that wait hold too much, the result is a {@link RequestException}
-         * @param executor completes the result after a wait
+         * @param bodyBytes the memory that the request holds while it waits. If waiting requests hold too much, the
+         *     future fails with {@link RequestException}
+         * @param executor completes the future after a wait
          */
         CompletableFuture<Void> reserve(long bytes, int bodyBytes, Executor executor) {
             long wanted = Math.min(bytes, aloneMax);
@@ -108,7 +115,10 @@ public final class MemoryBudget {
             }
         }
 
-        /** Returns whether {@link #take} has failed since {@link #reserve}, because others used the memory. */
+        /**
+         * Returns whether {@link #take} has failed since the last {@link #reserve} because other requests held the
+         * memory.
+         */
         boolean wasShort() {
             return wasShort;
         }

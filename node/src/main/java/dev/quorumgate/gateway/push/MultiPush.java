@@ -9,13 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The commands for a request with several pushes. Each refusal from here says which of them is at fault. */
+/**
+ * The parsed commands of a request that contains several pushes. Every rejection identifies the push that caused it.
+ */
 final class MultiPush {
     private static final String POSITION = "push";
 
     private final List<Command.Push> pushes;
 
-    /** The push after the others, if it contradicts itself. Those behind it were not parsed. */
+    /**
+     * The first internally inconsistent push, if any. It follows {@link #pushes} in the request, and later pushes were
+     * not parsed.
+     */
     private final Optional<Command.RecordFailure> failure;
 
     private MultiPush(List<Command.Push> pushes, Optional<Command.RecordFailure> failure) {
@@ -39,12 +44,15 @@ final class MultiPush {
         return new MultiPush(List.copyOf(pushes), Optional.empty());
     }
 
-    /** A push that contradicts itself moves the failure time of its group, as if it had been sent by itself. */
+    /**
+     * Returns the command to replicate. If a push is internally inconsistent, the command only updates that group's
+     * failure time, as if the push had been sent alone.
+     */
     Command command() {
         return failure.isPresent() ? failure.get() : new Command.PushGroups(pushes);
     }
 
-    /** Returns the pushes, and refuses the request if one of them contradicts itself. */
+    /** Returns the pushes, or rejects the request if a push is internally inconsistent. */
     List<Command.Push> pushes() {
         if (failure.isPresent()) {
             throw refusal(
@@ -55,7 +63,10 @@ final class MultiPush {
         return pushes;
     }
 
-    /** Returns the keys of the pushes, and refuses the request if the outcome of {@link #command} rejects one. */
+    /**
+     * Returns the grouping keys of the pushes, or rejects the request if the outcome of {@link #command} is a
+     * rejection.
+     */
     List<GroupingKey> keysIfAccepted(Outcome outcome) {
         List<GroupingKey> keys = pushes().stream().map(Command.Push::key).toList();
         if (outcome instanceof Outcome.Rejected rejected) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** One push in a request with several. Nothing in it has been checked yet. */
+/** One unvalidated push within a multi-push request. */
 public final class MultiPushItem {
     private static final String RESERVED_PREFIX = "__";
 
@@ -23,9 +23,9 @@ public final class MultiPushItem {
     private final String contentType;
     private final byte[] body;
 
-    /** Takes the parts out of a request. Each protocol with such requests has its own. */
+    /** Splits a multi-push request body into its pushes. Each protocol has its own implementation. */
     public interface Reader {
-        /** Reads a decompressed body, in which no text may be longer than {@code bytesMax}. */
+        /** Reads the pushes from a decompressed body, in which no string may be longer than {@code bytesMax}. */
         List<MultiPushItem> read(InputStream body, int bytesMax) throws InvalidParameterException;
     }
 
@@ -40,12 +40,12 @@ public final class MultiPushItem {
         return labels;
     }
 
-    /** Returns the body, which is not compressed. Parsing it may change the array. */
+    /** Returns the uncompressed body. Parsing may modify the array. */
     public byte[] body() {
         return body;
     }
 
-    /** Checks the labels by the rules for those in a path. */
+    /** Validates the grouping labels like those in a URL path, and returns the push. */
     Push checked(NameRules rules) {
         Optional<String> improper = improperName(labels.keySet(), rules);
         if (improper.isPresent()) {
@@ -57,7 +57,7 @@ public final class MultiPushItem {
         return new Push(GroupingKey.of(labels), scope, contentType);
     }
 
-    /** Returns the first name that a grouping label must not have. */
+    /** Returns the first name that is not allowed for a grouping label, if any. */
     static Optional<String> improperName(Collection<String> names, NameRules rules) {
         return names.stream()
                 .filter(name -> !rules.allowsLabel(name) || name.startsWith(RESERVED_PREFIX))

@@ -13,15 +13,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Limits the memory that all requests use together while their bodies are parsed. Thread-safe. */
+/** Limits the total memory that concurrent requests use while their bodies are parsed. Thread-safe. */
 final class ParseLimits {
-    /** Memory for a byte of the grouping labels that each metric is given, nearly at worst. */
+    /** The near-worst-case memory cost of each grouping label byte that is copied into a metric. */
     private static final int BYTES_PER_LABEL_BYTE = 4;
 
-    /** With the body itself, and some grouping labels. */
+    /**
+     * The memory initially reserved per body byte, which covers the parser, the body itself and some grouping labels.
+     */
     private static final int USUAL_BYTES_PER_BODY_BYTE = ParserMemory.WORST_BYTES_PER_BYTE + 4;
 
-    /** The admin port has its own limits, which are enough for a body of this size. */
+    /** Admin port bodies up to this size bypass the memory budget, because the admin port's limits cover them. */
     private static final int OPERATOR_BYTES_MAX = 8 << 20;
 
     private final MemoryBudget memory;
@@ -36,7 +38,7 @@ final class ParseLimits {
         return new Usage(client);
     }
 
-    /** What one request uses. Each method refuses the request if that would be too much. */
+    /** Tracks the parsing memory of one request. Each method rejects the request if it would exceed a limit. */
     final class Usage {
         private final Client client;
         private final MemoryBudget.Share share = memory.share();
@@ -49,7 +51,9 @@ final class ParseLimits {
             this.client = client;
         }
 
-        /** Runs a parser when there is memory for it, and then gives the memory back. The parser may be run more than once. */
+        /**
+         * Runs a parser once enough memory is free, and then releases the memory. The parser may run more than once.
+         */
         <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser) {
             isCounted = !client.isOperator() || body.length() > OPERATOR_BYTES_MAX;
             if (!isCounted) {
@@ -58,7 +62,10 @@ final class ParseLimits {
             return parse(body, parser, USUAL_BYTES_PER_BODY_BYTE * (long) body.length());
         }
 
-        /** A compressed body, or long grouping labels, can need more than was reserved. It then waits for more, and begins again. */
+        /**
+         * Reserves memory and runs the parser. A compressed body or long grouping labels can need more than is free;
+         * parsing then waits for a larger reservation and restarts.
+         */
         private <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser, long reserved) {
             return share.reserve(reserved, body.length(), client.executor())
                     .thenApply(turn -> parseAndRelease(body, parser))
@@ -74,7 +81,7 @@ final class ParseLimits {
             try (share) {
                 take(body.length());
                 T parsed = parser.get();
-                if (share.wasShort()) { // the parser of an export keeps refusals in its result
+                if (share.wasShort()) { // the OTLP parser returns rejections instead of throwing
                     throw new RequestException(
                             RefusalReason.UNAVAILABLE,
                             "other requests are using the memory reserved for request bodies");
@@ -83,14 +90,17 @@ final class ParseLimits {
             }
         }
 
-        /** Takes the memory for a parser that does not count its own, for so many decompressed bytes. */
+        /**
+         * Acquires the worst-case memory for parsing the given number of decompressed bytes, for a parser that does not
+         * track its memory.
+         */
         void takeBody(int bytes) {
             take((long) ParserMemory.WORST_BYTES_PER_BYTE * bytes);
         }
 
         /**
-         * Counts parsed families, and takes the memory for their grouping labels. Long labels and many metrics, each within its limit, could
-         * otherwise fill the memory many times over.
+         * Counts parsed families, and acquires the memory for their grouping labels. Long labels on many metrics could
+         * otherwise exhaust the heap, although both are within their limits.
          */
         void addFamilies(GroupingKey key, List<PushedFamily> families) {
             long metrics = 0;
@@ -100,7 +110,10 @@ final class ParseLimits {
             addMetrics(key, families.size(), metrics);
         }
 
-        /** Like {@link #addFamilies}, with their numbers. */
+        /**
+         * Counts parsed families and metrics, and acquires the memory for their grouping labels; see
+         * {@link #addFamilies}.
+         */
         void addMetrics(GroupingKey key, int families, long metrics) {
             long each = 0;
             for (Label label : key.labels()) {

@@ -16,12 +16,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * A ping without its body.
+ * The parameters of a ping request, which reports a job run. The body is read separately.
  *
- * @param runId pairs a start with its end; empty if the client has sent none
- * @param host for display; empty if the client has sent none
- * @param message the output of a ping that has no body; it may be empty
- * @param error why the settings of the client are missing; otherwise empty
+ * @param runId the ID that pairs a start ping with its end ping, or empty if the client sent none
+ * @param host the host name to display, or empty if the client sent none
+ * @param message the run output to use if the ping has no body; may be empty
+ * @param error why the client's settings were ignored, or empty if they are valid
  */
 public record Ping(
         GroupingKey key,
@@ -32,7 +32,7 @@ public record Ping(
         String message,
         JobSettings settings,
         String error) {
-    /** Colours of terminals, and control characters other than the tab and the line feed. */
+    /** Matches terminal color codes, and control characters other than tab and line feed. */
     private static final Pattern UNREADABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
 
     private static final int BYTES_PER_CHARACTER_MAX = 3;
@@ -58,7 +58,10 @@ public record Ping(
                 client.source());
     }
 
-    /** Returns the end of a body as text, because programs report their errors last. A successful run keeps none. */
+    /**
+     * Returns the tail of the body as the run's output, because programs print their errors last. Returns an empty
+     * string for a successful run.
+     */
     String outputIn(PushBody body) {
         if (signal == Command.Signal.EXIT && exitCode == 0) {
             return "";

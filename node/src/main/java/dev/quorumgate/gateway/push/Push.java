@@ -5,11 +5,11 @@ import dev.quorumgate.state.command.Command;
 import java.util.Optional;
 
 /**
- * A push to one group, without its body.
+ * The parameters of a push to one group. The body is read separately.
  *
- * @param scope what it replaces
- * @param contentType the format of the body; empty if the client has not named one
- * @param importedTimes the times that the group had in the Pushgateway from which it is imported
+ * @param scope which stored metrics the push replaces
+ * @param contentType the body's format, or empty if the client specified none
+ * @param importedTimes for an import, the group's timestamps in the source Pushgateway
  */
 public record Push(GroupingKey key, Command.Scope scope, String contentType, Optional<Command.Times> importedTimes) {
     public Push(GroupingKey key, Command.Scope scope, String contentType) {

@@ -15,7 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Shows refused pushes on this node: in its metrics, its log, its list and its tally. Only {@link RefusalRecorder} calls it. Thread-safe. */
+/**
+ * Reports rejected pushes in this node's metrics, log, refused push list and per-job counts. Called only by
+ * {@link RefusalRecorder}. Thread-safe.
+ */
 public final class PushMonitor {
     private static final Logger logger = LoggerFactory.getLogger(PushMonitor.class);
 
@@ -29,7 +32,7 @@ public final class PushMonitor {
         this.nodeName = nodeName;
     }
 
-    /** Counts the points of an OTLP export, and treats those that were refused like a refused push. */
+    /** Counts the data points of an OTLP export, and records rejected points like a rejected push. */
     void count(Client client, ExportResult result) {
         metrics.countPoints(result.points(), result.refused().count(), result.forgotten());
         result.refusals().forEach(refused -> count(client, refused.refusal()));
@@ -45,7 +48,7 @@ public final class PushMonitor {
                 client.idempotencyKey().map(UUID::toString).orElse(""));
         String cause = refusal.explanation();
         Optional<GroupingKey> key = refusal.key();
-        if (key.isPresent() && status < 500) { // an outage is not a mistake of the job
+        if (key.isPresent() && status < 500) { // an outage is not the job's error
             refusals.tally().count(key.get().job(), reason);
         }
         refusals.add(new RefusedPush(
@@ -57,7 +60,7 @@ public final class PushMonitor {
                 status,
                 cause,
                 1));
-        // In the words of the Pushgateway, for which people search their logs.
+        // Use the Pushgateway's wording, because operators search their logs for it.
         boolean isRejected = refusal.reason().isOfCluster();
         logger.atLevel(isRejected ? Level.ERROR : Level.DEBUG)
                 .addKeyValue("method", request.method())

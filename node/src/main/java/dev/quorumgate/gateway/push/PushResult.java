@@ -11,20 +11,23 @@ import java.util.Optional;
 public sealed interface PushResult {
     Size size();
 
-    /** The number of parsed families and series. Both are zero if the request was refused before parsing. */
+    /** The number of parsed families and series. Both are zero if the request was rejected before parsing. */
     record Size(int families, long series) {
         static final Size NONE = new Size(0, 0);
     }
 
     /**
-     * The pushes are on disk on a majority. After a dry run, they would be accepted.
+     * The pushes are durable on a quorum or, for a dry run, would be accepted.
      *
-     * @param keys of the groups, in the order of the request
-     * @param hint a probable mistake of the client
+     * @param keys the grouping keys, in request order
+     * @param hint a warning about a probable client error, if any
      */
     record Accepted(List<GroupingKey> keys, Optional<Hint> hint, Size size) implements PushResult {}
 
-    /** No push of the request was stored, unless the reason is {@link RefusalReason#OUTCOME_UNKNOWN}. */
+    /**
+     * The request was rejected. None of its pushes was stored, unless the reason is
+     * {@link RefusalReason#OUTCOME_UNKNOWN}.
+     */
     record Refused(RequestException refusal, Size size) implements PushResult {
 
         Refused(RequestException refusal) {

@@ -39,12 +39,12 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * Takes a push from its bytes to its result, for every protocol. It checks the client's rights, reads the body, has {@link PushBody}
- * decompress and parse it, has {@link PushCommands} make the command, and has the {@link CommandAppender}
- * pass that to the next step of a push, the {@code Batcher}.
+ * Authorizes, parses and replicates pushes, for every protocol. {@link PushBody} decompresses and parses the body,
+ * {@link PushCommands} builds the command, and {@link CommandAppender} submits it to the {@code Batcher}, the next step
+ * of a push.
  *
- * <p>Each step refuses a push by throwing {@link RequestException}. The {@link RefusalRecorder} gets each refusal, except those of dry runs
- * and imports. Thread-safe.
+ * <p>Each step rejects a push by throwing {@link RequestException}. {@link RefusalRecorder} records all rejections,
+ * except for dry runs and imports. Thread-safe.
  */
 public final class PushService {
     private final PushSettings settings;
@@ -55,8 +55,10 @@ public final class PushService {
     private final RefusalRecorder refusals;
 
     /**
-     * @param memory for the bodies that are parsed, and their commands
-     * @param monitor empty if the caller reports refusals itself
+     * Creates the service.
+     *
+     * @param memory the budget for bodies being parsed and their commands
+     * @param monitor reports rejected pushes; empty if the caller reports them itself
      */
     public PushService(
             PushSettings settings,
@@ -76,19 +78,25 @@ public final class PushService {
         return settings;
     }
 
-    /** Stores a push to one group. The future completes when the push is on disk on a majority, or refused. */
+    /** Stores a push to one group. The future completes when the push is durable on a quorum, or has been rejected. */
     public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
         CompletableFuture<PushResult> result = run(client, push, body, command -> appender.append(client, command));
         return push.importedTimes().isPresent() ? result : result.thenCompose(known -> refusals.record(client, known));
     }
 
-    /** Records a refusal that makes no job fail, such as that of a malformed path by a handler. Returns the same refusal. */
+    /**
+     * Records a rejection that marks no job as failing, such as a handler's rejection of a malformed path. Returns
+     * {@code refusal}.
+     */
     public RequestException refuse(Client client, RequestException refusal) {
         refusals.recordLocally(client, refusal);
         return refusal;
     }
 
-    /** Stores the report of a run. If only its output cannot be read, the report counts, and the result is the refusal of the body. */
+    /**
+     * Stores a ping. If only the body cannot be read, the run is still recorded, and the result is the body's
+     * rejection.
+     */
     public CompletableFuture<PushResult> ping(Client client, Ping ping, RawBody body) {
         GroupingKey key = ping.key();
         ParseLimits.Usage usage = limits.usageOf(client);
@@ -107,11 +115,11 @@ public final class PushService {
                         failure -> refused(refuse(client, refusal(failure).about(key)), usage));
     }
 
-    /** Stores the ping, and then fails with the refusal of its body. */
+    /** Stores a ping whose body could not be read, and then fails with the body's error. */
     private static CompletableFuture<String> withoutOutput(
             RequestException ofBody, Function<String, CompletableFuture<PushResult>> append) {
         if (ofBody.reason() == RefusalReason.UNAVAILABLE) {
-            throw ofBody; // the client repeats it
+            throw ofBody; // the client will retry
         }
         return append.apply("(the output could not be read: " + ofBody.text() + ")")
                 .thenApply(stored -> {
@@ -170,10 +178,13 @@ public final class PushService {
         }
     }
 
-    /** A push that contradicts itself becomes a {@link Command.RecordFailure}, which moves the failure time of its group. */
+    /**
+     * Parses a push body into a command. An internally inconsistent push becomes a {@link Command.RecordFailure}, which
+     * updates its group's failure time.
+     */
     private Command command(Client client, Push push, PushBody body, ParseLimits.Usage usage) {
         try {
-            // A backup keeps its names, whatever the flags of this node are.
+            // Names from a backup are accepted regardless of this node's flags.
             boolean isFromBackup =
                     push.importedTimes().flatMap(Command.Times::saved).isPresent();
             List<PushedFamily> families =
@@ -193,7 +204,10 @@ public final class PushService {
         }
     }
 
-    /** A refused import records no failure, because the job has not pushed here. */
+    /**
+     * Adds the original timestamps to an imported push. A rejected import records no failure, because the job itself
+     * did not push.
+     */
     private static Command imported(Command command, Command.Times times) {
         if (command instanceof Command.RecordFailure failure) {
             throw RequestException.of(new Outcome.Rejected(Outcome.Cause.INCONSISTENT, failure.reason(), 0));
@@ -208,7 +222,7 @@ public final class PushService {
         return accepted(List.of(key), outcome, usage);
     }
 
-    /** Stores pushes to several groups: all of them, or none. */
+    /** Stores pushes to several groups atomically. */
     public CompletableFuture<PushResult> pushAll(Client client, RawBody body, MultiPushItem.Reader parts) {
         ParseLimits.Usage usage = limits.usageOf(client);
         return commands(client, body, parts, usage)
@@ -223,7 +237,7 @@ public final class PushService {
         return commands(client, body, parts, limits.usageOf(client)).thenApply(MultiPush::pushes);
     }
 
-    /** Applies pushes to a current view, and stores nothing. */
+    /** Simulates pushes against an up-to-date state view, without storing anything. */
     public DryRun dryRunAll(Client client, StateView view, List<Command.Push> pushes) {
         Permissions permissions = client.permissions(view);
         pushes.forEach(push -> AccessControl.refuse(permissions.denial(Permission.PUSH, push.key())));
@@ -255,7 +269,7 @@ public final class PushService {
     }
 
     private Command commandOfPart(Client client, Permissions permissions, MultiPushItem part, ParseLimits.Usage usage) {
-        // The right comes first, so that no other refusal is listed under the job of somebody else.
+        // Check the permission first, so that a client cannot get other errors listed under another user's job.
         RefusedPush.keyOf(part.labels())
                 .ifPresent(key -> AccessControl.refuse(permissions.denial(Permission.PUSH, key)));
         Push push = part.checked(settings.names());
@@ -264,8 +278,8 @@ public final class PushService {
     }
 
     /**
-     * Adds an OTLP export to the totals. Points that cannot be stored are part of the result. The future fails with {@link RequestException} if
-     * the request is refused as a whole, or has to be repeated.
+     * Adds an OTLP export to the totals. The result reports data points that cannot be stored. The future fails with
+     * {@link RequestException} if the whole request is rejected or must be retried.
      */
     public CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
         return refusals.recordExport(client, storeAll(client, encoding, body));
@@ -295,7 +309,7 @@ public final class PushService {
 
     private List<ResourceExport> resources(
             Client client, OtlpEncoding encoding, PushBody body, ParseLimits.Usage usage) {
-        usage.takeBody(body.length()); // again, because the messages of the request take as much as its metrics
+        usage.takeBody(body.length()); // again: the decoded messages need as much as the metrics
         List<ResourceExport> resources = new ArrayList<>();
         try {
             for (ExportedResource resource : encoding.read(body.stream())) {
@@ -329,7 +343,10 @@ public final class PushService {
         return new PushResult.Refused(refusal, usage.size());
     }
 
-    /** Any other failure is a fault of this node, and no result. */
+    /**
+     * Unwraps the {@link RequestException} from a failed future. Any other failure is an internal error, and is
+     * rethrown.
+     */
     static RequestException refusal(Throwable failure) {
         if (Futures.cause(failure) instanceof RequestException refusal) {
             return refusal;

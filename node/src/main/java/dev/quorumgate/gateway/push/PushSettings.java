@@ -7,13 +7,13 @@ import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.rules.StoreLimits;
 
 /**
- * What the flags of this node say about pushes.
+ * The push settings from this node's flags.
  *
- * @param names which names metrics and labels may have
- * @param rules what pushes are checked against; they travel with each push
- * @param dropsTimestamps whether the timestamps of samples are removed; otherwise a push with one is refused
- * @param bodyBytesMax how large a body may be, before and after decompression
- * @param senderBytesMax the room for all that the cluster remembers about the senders of exports
+ * @param names the rules for valid metric and label names
+ * @param rules the checks and limits for pushes, which are replicated with each push
+ * @param dropsTimestamps true to strip sample timestamps, false to reject pushes that have them
+ * @param bodyBytesMax the maximum body size, before and after decompression
+ * @param senderBytesMax the maximum size of the cluster's state about OTLP senders
  */
 public record PushSettings(
         NameRules names, PushRules rules, boolean dropsTimestamps, int bodyBytesMax, long senderBytesMax) {

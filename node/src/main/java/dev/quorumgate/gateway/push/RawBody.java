@@ -6,13 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The body of a request, which may not have arrived yet.
+ * A request body, which may not have been received yet.
  *
- * @param encoding its compression, as in {@code Content-Encoding}; empty for none
- * @param read reads it. Only a client with the right to push gets that far
+ * @param encoding the compression, as in {@code Content-Encoding}, or empty for none
+ * @param read reads the body; called only after the client's push permission has been checked
  */
 public record RawBody(String encoding, Supplier<CompletableFuture<ByteBuilder>> read) {
-    /** A body that has arrived, and is not compressed. */
+    /** Creates an uncompressed body from bytes that have already been received. */
     public static RawBody of(ByteBuffer bytes) {
         ByteBuilder all = new ByteBuilder(bytes.remaining());
         all.append(bytes);

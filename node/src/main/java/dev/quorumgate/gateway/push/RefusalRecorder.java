@@ -29,21 +29,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The only entrance for a refused push. It has the {@link PushMonitor} count, log and list the refusal on this node. It also replicates the
- * reason, so that the job is failing on all nodes and after restarts. A flood of bad pushes must not fill the Raft log, so repetitions are not
- * replicated, and the rate is limited for each user and job. Thread-safe.
+ * The single entry point for recording rejected pushes. Reports each rejection locally through {@link PushMonitor}, and
+ * replicates its reason, so that the job is failing on all nodes and after restarts.
+ *
+ * <p>A flood of invalid pushes must not fill the Raft log, so duplicates are not replicated, and replication is
+ * rate-limited per user and job. Thread-safe.
  */
 final class RefusalRecorder {
-    /** The answer waits for the record, so that the next push of the client comes after it. A record that is later than this is dropped. */
+    /**
+     * How long the response waits for a rejection to be replicated, so that the client's next push is ordered after it.
+     * A record that is delayed longer is dropped.
+     */
     private static final Duration WAIT = CommandAppender.HELD;
 
-    /** The same refusal is recorded again after this time. */
+    /** An identical rejection is not replicated again within this duration. */
     private static final Duration REPEATED_WITHIN = Duration.ofMinutes(1);
 
     private static final int REASON_LENGTH_MAX = 1000;
     private static final int KEY_BYTES_MAX = 1000;
 
-    /** The others are no fault of the job, or the client may not push to the group. */
+    /**
+     * The rejection reasons that mark a job as failing. Other reasons are not the job's error, or mean that the client
+     * may not push to the group.
+     */
     private static final Set<RefusalReason> FAULTS = EnumSet.of(
             RefusalReason.MALFORMED,
             RefusalReason.PUSH_LIMIT,
@@ -69,7 +77,7 @@ final class RefusalRecorder {
         this.monitor = monitor;
     }
 
-    /** Returns the same result, once it is recorded if it has to be. */
+    /** Records the result if it is a rejection, and then completes with the same result. */
     CompletableFuture<PushResult> record(Client client, PushResult result) {
         if (!(result instanceof PushResult.Refused refused)) {
             return CompletableFuture.completedFuture(result);
@@ -78,12 +86,12 @@ final class RefusalRecorder {
         return replicate(client, refused.refusal(), result);
     }
 
-    /** Records a refusal without making its job fail. */
+    /** Records a rejection on this node only, without marking the job as failing. */
     void recordLocally(Client client, RequestException refusal) {
         monitor.ifPresent(shown -> shown.count(client, refusal));
     }
 
-    /** Records the end of a whole export, after {@link #recordResource} for each of its resources. */
+    /** Records the outcome of a whole OTLP export, after {@link #recordResource} has handled each resource. */
     CompletableFuture<ExportResult> recordExport(Client client, CompletableFuture<ExportResult> export) {
         return export.whenComplete((result, failure) -> {
             if (failure == null) {
@@ -94,7 +102,10 @@ final class RefusalRecorder {
         });
     }
 
-    /** The state machine records the refusal of some points. If all were refused, it may not have seen them, or have no group for them. */
+    /**
+     * Replicates the rejection of an OTLP resource if all its data points were rejected, because the state machine may
+     * not have seen them, or may have no group for them. The state machine records partial rejections itself.
+     */
     CompletableFuture<ExportResult> recordResource(Client client, ExportResult result) {
         return result.refusals().isEmpty() || result.refused().count() - result.forgotten() < result.points()
                 ? CompletableFuture.completedFuture(result)
@@ -115,7 +126,7 @@ final class RefusalRecorder {
         }
         Command.NoteRefusal note = new Command.NoteRefusal(
                 key.get(), Utf16.cut(refusal.explanation(), REASON_LENGTH_MAX), client.source());
-        // This node may not have seen yet that a later push has ended the failure.
+        // This node may not yet have applied a later push that cleared the failure.
         CompletableFuture<Boolean> isKnown = has(reader.latest(), note)
                 ? reader.linearizable().thenApply(view -> has(view, note))
                 : CompletableFuture.completedFuture(false);

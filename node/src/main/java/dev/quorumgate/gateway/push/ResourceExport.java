@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
-/** The commands for one resource of an OTLP export, and the result that their outcomes make. Each command counts by itself. */
+/**
+ * Builds and submits the commands for one resource of an OTLP export, and combines their outcomes. Each command
+ * succeeds or fails independently.
+ */
 final class ResourceExport {
     private final GroupingKey key;
     private final List<Command.Export> commands;
@@ -32,8 +35,10 @@ final class ResourceExport {
     private final ExportingProcess process;
 
     /**
-     * @param position that of the resource in its request
-     * @param rules those that this node knows; the state machine notices if they are outdated
+     * Builds the commands for a resource.
+     *
+     * @param position the resource's index in the request
+     * @param rules this node's latest rules; the state machine detects if they are outdated
      */
     ResourceExport(
             ExportedResource resource,
@@ -73,8 +78,10 @@ final class ResourceExport {
     }
 
     /**
-     * Returns a number that retries repeat. The content is the best one, because a load balancer gives each attempt of the client a new key. If
-     * other processes may send the same content, the key still covers the retries of the balancer, and a random number those of this node.
+     * Returns an ID that is the same for retries of an export. A content hash is preferred, because a load balancer
+     * gives each client attempt a new idempotency key. If other processes may send identical content, the ID also
+     * includes that key, which covers the load balancer's retries, or else a random number, which covers this node's
+     * retries.
      */
     private static long idOf(ExportedResource resource, int position, Client client) {
         if (resource.isDistinct()) {
@@ -90,7 +97,10 @@ final class ResourceExport {
         return key;
     }
 
-    /** Appends the commands. The future fails with {@link RequestException} if the sender has to repeat the export. */
+    /**
+     * Appends the commands to the log. The future fails with {@link RequestException} if the sender must retry the
+     * export.
+     */
     CompletableFuture<ExportResult> store(Function<Command, CompletableFuture<Outcome>> append) {
         CompletableFuture<ExportResult> all =
                 CompletableFuture.completedFuture(refusing(RefusalReason.MALFORMED, refused, 0));
@@ -107,7 +117,7 @@ final class ResourceExport {
         return all.thenApply(this::summary);
     }
 
-    /** Returns the result if none of its points could be stored. */
+    /** Returns the result for a failure that prevented storing any of the resource's data points. */
     ExportResult refusedAsAWhole(Throwable failure) {
         return summary(lost(failure, points));
     }
@@ -140,7 +150,7 @@ final class ResourceExport {
                 : new ExportResult(0, lost, forgotten, List.of(refusal(reason, lost)), List.of());
     }
 
-    /** Gives the whole resource one refusal, with the reason of its first one. */
+    /** Returns the resource's final result, merging its rejections into one that has the first rejection's reason. */
     private ExportResult summary(ExportResult parts) {
         return new ExportResult(
                 points,

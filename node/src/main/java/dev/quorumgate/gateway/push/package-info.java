@@ -1,5 +1,5 @@
 /**
- * The life of a push on the node that receives it, for every protocol. Start at
+ * Protocol-independent handling of a push on the node that receives it. Start at
  * {@link dev.quorumgate.gateway.push.PushService}.
  */
 @NullMarked

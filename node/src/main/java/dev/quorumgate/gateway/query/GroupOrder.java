@@ -4,9 +4,9 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.Group;
 import java.util.Comparator;
 
-/** An order of groups. Groups that are equal in it are sorted by their keys, so the order is total. */
+/** The sort order of a group list. Ties are broken by grouping key, so the order is total. */
 public record GroupOrder(Sort sort, Direction direction) {
-    /** The sort value. */
+    /** The field by which groups are sorted. */
     public enum Sort {
         KEY('k', Direction.ASC),
         /** Time since the last successful push. */
@@ -24,36 +24,35 @@ public record GroupOrder(Sort sort, Direction direction) {
             this.usual = usual;
         }
 
-        /** Returns the usual direction: old, large or failing groups come first. */
+        /** Returns the default direction, which puts old, large or failing groups first. */
         public Direction usual() {
             return usual;
         }
 
-        /** Returns the code for a cursor. */
+        /** Returns the byte that identifies this sort field in a page cursor. */
         byte code() {
             return (byte) code;
         }
     }
 
-    /** Up or down. */
+    /** The sort direction. */
     public enum Direction {
         ASC,
         DESC;
 
-        /** Returns the code for a cursor. */
+        /** Returns the byte that identifies this direction in a page cursor. */
         byte code() {
             return (byte) (this == ASC ? 'u' : 'd');
         }
     }
 
     /**
-     * The place of a group in the order.
+     * A group's position in the sort order.
      *
-     * @param value grows with the sort value
+     * @param value a number that increases with the sort field's value
      */
     public record Place(long value, GroupingKey key) {}
 
-    /** Returns the place of a group. */
     Place place(Group group) {
         long value = switch (sort) {
             case KEY -> 0;

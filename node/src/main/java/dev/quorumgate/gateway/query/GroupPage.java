@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of a list of groups.
+ * One page of a group list.
  *
- * @param groups in the requested order
- * @param total number of matching groups on all pages
- * @param before number of groups on earlier pages
- * @param previousCursor cursor of the previous page, unless that is the first one, which has no cursor
- * @param nextCursor cursor of the next page
+ * @param groups the groups on this page, in the requested order
+ * @param total the number of matching groups on all pages
+ * @param before the number of groups on earlier pages
+ * @param previousCursor the previous page's cursor, or empty if there is no previous page or it is the first page
+ * @param nextCursor the next page's cursor, or empty on the last page
  */
 public record GroupPage(
         List<Group> groups, long total, long before, Optional<String> previousCursor, Optional<String> nextCursor) {
@@ -26,14 +26,14 @@ public record GroupPage(
     }
 
     /**
-     * Returns the page that a query asks for, and sorts at most two pages of groups for that.
+     * Returns the page that a query requests, sorting at most two pages of groups.
      *
-     * @param matching the groups of all pages
+     * @param matching the matching groups on all pages
      */
     public static GroupPage of(List<Group> matching, GroupQuery query) {
         Comparator<GroupOrder.Place> order = query.order().comparator();
         Comparator<Placed> byPlace = Comparator.comparing(Placed::place, order);
-        // One more than a page in both directions shows whether another page follows.
+        // One extra group in each direction shows whether there is another page.
         int limit = query.limit();
         TopK<Placed> after = new TopK<>(byPlace, limit + 1);
         TopK<Placed> before = new TopK<>(byPlace.reversed(), limit + 1);
@@ -51,7 +51,7 @@ public record GroupPage(
                 following.stream().limit(limit).map(Placed::group).toList(),
                 matching.size(),
                 beforeCount,
-                // The previous page begins after the place that is one further away than the number of its groups.
+                // The previous page's cursor is the group just before that page's first group.
                 preceding.size() > limit ? cursor(preceding.get(limit), query) : Optional.empty(),
                 following.size() > limit ? cursor(following.get(limit - 1), query) : Optional.empty());
     }

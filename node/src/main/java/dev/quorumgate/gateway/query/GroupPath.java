@@ -8,14 +8,14 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The path of a group in the push API, after {@code /metrics}, and in {@code /api/v2/groups}. */
+/** Formats a grouping key as the URL path that follows {@code /metrics} in the push API, or {@code /api/v2/groups}. */
 public final class GroupPath {
     private static final String UNRESERVED = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~";
 
-    /** The prefix of escaped names. */
+    /** The prefix of an escaped UTF-8 label name. */
     private static final String ESCAPED_PREFIX = "U__";
 
-    /** The first code point that has more digits than escaped names allow. */
+    /** The first code point that has too many hex digits for an escaped label name. */
     private static final int FIRST_UNESCAPED = 0x100000;
 
     private final StringBuilder path = new StringBuilder();
@@ -23,16 +23,17 @@ public final class GroupPath {
     private GroupPath() {}
 
     /**
-     * Returns a path such as {@code /job/x/zone/eu}. Values are percent-encoded, or in base64 if they cannot be in a path.
+     * Returns a path such as {@code /job/x/zone/eu}. Values are percent-encoded, or base64-encoded if a path segment
+     * cannot contain them.
      *
-     * @param rules the rules by which the path will be read
-     * @return empty if no path leads to the group by these rules: it was pushed with UTF-8 names, which are turned off now
+     * @param rules the name rules with which the path will be parsed
+     * @return the path, or empty if the group was pushed with UTF-8 label names, which are now disabled
      */
     public static Optional<String> of(GroupingKey key, NameRules rules) {
         return of(key, rules, any -> Optional.empty());
     }
 
-    /** The same, with placeholders for some values. They are not encoded. */
+    /** Returns a group's path with some label values replaced by placeholders, which are not encoded. */
     public static Optional<String> of(GroupingKey key, NameRules rules, Function<Label, Optional<String>> placeholder) {
         GroupPath path = new GroupPath();
         path.append(GroupingKey.JOB, key.job());
@@ -83,8 +84,8 @@ public final class GroupPath {
     }
 
     /**
-     * Returns names with other characters than ASCII letters, digits and underscores in the escaped form of the Pushgateway. If
-     * the rules know that form, names that look like it are escaped as well.
+     * Applies the Pushgateway's escaping to a label name with characters other than ASCII letters, digits and
+     * underscores. With UTF-8 names enabled, also escapes names that already look escaped.
      */
     private static String written(String name, NameRules rules) {
         boolean plain = NameRules.LEGACY.allowsLabel(name);
@@ -99,7 +100,7 @@ public final class GroupPath {
             } else if (NameRules.LEGACY.allowsLabel("x" + character)) {
                 escaped.append(character);
             } else if (c >= FIRST_UNESCAPED) {
-                escaped.append(encoded(character)); // has no escape, and stands for itself
+                escaped.append(encoded(character)); // cannot be escaped, so is written literally
             } else {
                 escaped.append('_').append(Integer.toHexString(c)).append('_');
             }

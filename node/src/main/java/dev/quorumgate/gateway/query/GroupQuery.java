@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The groups of a list, their order and its beginning.
+ * The filters, sort order and page of a group list request.
  *
- * @param selector selects by grouping labels
- * @param text text in lower case that a label value must contain; empty for any
- * @param search must find the groups as well
- * @param limit maximum number of groups
- * @param cursor the list begins after this place
+ * @param selector selects groups by their grouping labels
+ * @param text a lowercase substring that a grouping label value must contain, or empty for no filter
+ * @param search a search that the groups must also match
+ * @param limit the maximum number of groups per page
+ * @param cursor the position after which the page starts, or empty for the first page
  */
 public record GroupQuery(
         GroupSelector selector,
@@ -42,7 +42,7 @@ public record GroupQuery(
         return KNOWN.clone();
     }
 
-    /** Reads the parameters of a query. */
+    /** Parses a group query from URL query parameters. */
     public static GroupQuery of(Parameters parameters) throws InvalidParameterException {
         String text = parameters.one("q").orElse("");
         if (text.length() > TEXT_LENGTH_MAX) {
@@ -63,9 +63,9 @@ public record GroupQuery(
     }
 
     /**
-     * Creates a query for the first groups that a selector matches.
+     * Creates a query for the first groups that match a selector.
      *
-     * @param sort value of the parameter with this name; empty for the order of keys
+     * @param sort the value of the {@code sort} parameter, or empty to sort by grouping key
      */
     public static GroupQuery of(GroupSelector selector, String sort, int limit) throws InvalidParameterException {
         Parameters parameters = Parameters.of(sort.isEmpty() ? Map.of() : Map.of("sort", List.of(sort)), "sort");
@@ -73,7 +73,7 @@ public record GroupQuery(
         return new GroupQuery(selector, "", SearchQuery.ALL, new GroupOrder(by, by.usual()), limit, Optional.empty());
     }
 
-    /** Returns the same query for another page. */
+    /** Returns this query for the page at the given cursor. */
     public GroupQuery after(Optional<String> other) throws InvalidParameterException {
         return new GroupQuery(
                 selector,
@@ -84,7 +84,7 @@ public record GroupQuery(
                 other.isPresent() ? Optional.of(PageCursors.parse(other.get(), order)) : Optional.empty());
     }
 
-    /** Returns the groups of all pages, in the order of their keys. */
+    /** Returns the matching groups on all pages, sorted by grouping key. */
     public List<Group> groups(StateView view) throws SelectorTooExpensiveException {
         List<Group> matching = search.groups(view);
         SelectorExecutor.retain(matching, selector);

@@ -3,10 +3,10 @@ package dev.quorumgate.gateway.query;
 import dev.quorumgate.state.view.Group;
 
 /**
- * The size of a group, without the two families of the gateway.
+ * The size of a group, excluding the two push timestamp metrics that the gateway adds.
  *
- * @param series number of metrics in the client model, where a histogram counts as one
- * @param bytes size of these metrics in the store
+ * @param series the number of series, where a histogram counts as one
+ * @param bytes the stored size of the series
  */
 public record GroupSize(long series, long bytes) {
     public static GroupSize of(Group group) {

@@ -10,9 +10,9 @@ import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import java.util.Optional;
 
 /**
- * Selects a part of the list of jobs.
+ * The filters, sort order and page of a job list request.
  *
- * @param job name of the only job; empty for all
+ * @param job the exact name of the job to list, or empty for all jobs
  */
 public record JobQuery(
         String job, SearchQuery search, Optional<Job.State> state, JobOrder order, long offset, long limit) {
@@ -41,7 +41,7 @@ public record JobQuery(
                 .orElse(JobOrder.of(sort));
     }
 
-    /** Returns the selected jobs of all pages. */
+    /** Returns the matching jobs on all pages. */
     public JobList jobs(JobEvaluator judge) {
         try {
             return JobList.of(

@@ -20,13 +20,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds the jobs that have a matching group, be it stored, gone, refused or only expected. A group also has the labels of its rule, as in an alert. */
+/**
+ * Finds the jobs with a group that matches a search, whether the group is stored, expired, deleted, rejected or only
+ * expected. As in alerts, a group also has its rule's {@code labels}.
+ */
 public final class JobSearch {
     private final Rules rules;
     private final Selection selection;
     private final WordMatcher words;
 
-    /** A list needs less memory than a set, and there may be as many jobs as groups. */
+    /** The names of the matching jobs. A list needs less memory than a set, and there may be as many jobs as groups. */
     private final List<String> found = new ArrayList<>();
 
     private JobSearch(SearchQuery search, Rules rules) {
@@ -35,7 +38,7 @@ public final class JobSearch {
         this.words = new WordMatcher(search.words());
     }
 
-    /** Returns a test for the name of a job. */
+    /** Returns a predicate that accepts the names of the jobs that match the search. */
     public static Predicate<String> names(SearchQuery search, JobEvaluator judge)
             throws SelectorTooExpensiveException, InvalidParameterException {
         if (search.isEmpty()) {
@@ -68,7 +71,7 @@ public final class JobSearch {
                 .byJob()
                 .forEachEntry((job, ledger) -> ledger.description().ifPresent(stated -> keys.add(stated.key())));
         for (Rule rule : rules.list()) {
-            // A selector lacks the other labels of its groups, so team!=a would find each job of that team.
+            // A rule's selector lacks its groups' other labels, so team!=a would match every job of team a.
             if (rule.expectedJob().isPresent()
                     && !hasMatch(view.byKey(), rule.selector(), any -> true)
                     && !hasMatch(view.history().gone().byKey(), rule.selector(), Group::isExpired)) {
@@ -98,7 +101,7 @@ public final class JobSearch {
         if (!found.isEmpty() && found.get(found.size() - 1).equals(job)) {
             return;
         }
-        // A matcher takes the first label of its name, so those of the rule win.
+        // A matcher uses the first label with its name, so the rule's labels take precedence.
         List<Label> labels = new ArrayList<>(
                 rules.first(group.key(), Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()));
         labels.addAll(group.key().labels());

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 
 /**
- * Encodes cursors: the place of the last group on a page. The next page begins after that place, even if the group no longer
- * exists.
+ * Encodes and decodes page cursors. A cursor holds the sort key of a page's last group, and the next page starts after
+ * that key even if the group no longer exists.
  */
 final class PageCursors {
     private static final String PARAMETER = "cursor";

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The parameters of a query. Unknown ones are refused, because a misspelled condition must not select all groups. */
+/**
+ * Validated URL query parameters. Unknown parameters are rejected, because a misspelled filter must not select all
+ * groups.
+ */
 public final class Parameters {
     private final Map<String, List<String>> values;
 
@@ -17,9 +20,9 @@ public final class Parameters {
     }
 
     /**
-     * Checks the names of parameters.
+     * Wraps query parameters after validating their names.
      *
-     * @param known the valid names
+     * @param known the allowed parameter names
      * @throws InvalidParameterException if there is an unknown parameter
      */
     public static Parameters of(Map<String, List<String>> values, String... known) throws InvalidParameterException {
@@ -40,7 +43,7 @@ public final class Parameters {
         return values.getOrDefault(name, List.of());
     }
 
-    /** Returns the value of a parameter that may occur once. */
+    /** Returns the value of a parameter that may occur at most once, or empty if it is absent. */
     public Optional<String> one(String name) throws InvalidParameterException {
         List<String> given = all(name);
         if (given.size() > 1) {
@@ -49,7 +52,7 @@ public final class Parameters {
         return given.stream().findFirst();
     }
 
-    /** Returns the value of a switch, which is off by default. */
+    /** Returns the value of a boolean parameter, which defaults to false. */
     public boolean isOn(String name) throws InvalidParameterException {
         String value = one(name).orElse("false");
         if (!value.equals("true") && !value.equals("false")) {
@@ -58,7 +61,7 @@ public final class Parameters {
         return value.equals("true");
     }
 
-    /** Returns a whole number in the given range. */
+    /** Returns the value of an integer parameter that must be in the given range, or empty if it is absent. */
     public OptionalLong number(String name, long min, long max) throws InvalidParameterException {
         Optional<String> value = one(name);
         if (value.isEmpty()) {
@@ -76,7 +79,7 @@ public final class Parameters {
                 name, name + ": expected a whole number from " + min + " to " + max + ", got \"" + value.get() + "\"");
     }
 
-    /** Returns one of the constants of an enum, which are written in lower case. */
+    /** Returns the enum constant whose lowercase name is the parameter's value, or empty if the parameter is absent. */
     <E extends Enum<E>> Optional<E> word(String name, Class<E> type) throws InvalidParameterException {
         Optional<String> value = one(name);
         if (value.isEmpty()) {

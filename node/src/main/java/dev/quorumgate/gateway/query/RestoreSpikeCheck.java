@@ -13,9 +13,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The totals that have started again since their deletion. A restore adds the deleted counts to them, which Prometheus takes for new events.
+ * Detects totals that would jump if restored from the trash, because they have been pushed again since their deletion.
+ * A restore adds the deleted counts to them, which Prometheus interprets as new events.
  *
- * @param byDeletion the name of one such metric for each deletion that has any
+ * @param byDeletion the name of one affected metric for each affected deletion ID
  */
 public record RestoreSpikeCheck(SortedMap<Long, String> byDeletion) {
     void add(StateView view, DeletedGroup deleted) {
@@ -46,7 +47,7 @@ public record RestoreSpikeCheck(SortedMap<Long, String> byDeletion) {
         return false;
     }
 
-    /** Returns an empty text if no total jumps. */
+    /** Returns a warning about totals that the restore would make jump, or an empty string if there are none. */
     public String warning() {
         if (byDeletion.isEmpty()) {
             return "";

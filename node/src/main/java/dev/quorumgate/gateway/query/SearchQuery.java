@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What a person searches for: {@code backup instance=web-17}. A group is found if all parts apply to it.
+ * A user's search, such as {@code backup instance=web-17}. A group must match all terms.
  *
- * @param selector matchers on grouping labels
- * @param words in lower case; each must occur in a metric name or a label value of the group
+ * @param selector the matchers on grouping labels
+ * @param words lowercase words, each of which must occur in a metric name or label value of the group
  */
 public record SearchQuery(GroupSelector selector, List<String> words) {
     public static final String PARAMETER = "search";
@@ -33,7 +33,7 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
         return of(parameters.one(PARAMETER).orElse(""));
     }
 
-    /** Parses a search. Quotes are needed only around values and words with blanks, commas or braces. */
+    /** Parses a search. Only values and words that contain spaces, commas or braces need quotes. */
     public static SearchQuery of(String text) throws InvalidParameterException {
         SearchQuery search;
         try {
@@ -51,18 +51,18 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
         return search;
     }
 
-    /** Returns the text that searches for a label. */
+    /** Returns the search term that matches a label, such as {@code instance=web-17}. */
     public static String term(Label label) {
         return labelName(label.name()) + "="
                 + (BARE.matcher(label.value()).matches() ? label.value() : quoted(label.value()));
     }
 
-    /** Returns a label name as PromQL and searches need it. */
+    /** Returns a label name, quoted if PromQL and the search syntax require it. */
     public static String labelName(String name) {
         return NameRules.LEGACY.allowsLabel(name) ? name : quoted(name);
     }
 
-    /** Returns a string in the syntax of PromQL. */
+    /** Quotes and escapes a string as a PromQL string literal. */
     public static String quoted(String text) {
         return '"'
                 + text.replace("\\", "\\\\")
@@ -77,7 +77,7 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
         return equals(ALL);
     }
 
-    /** Returns the groups that are found, in the order of their keys. The caller may change the list. */
+    /** Returns a mutable list of the matching groups, sorted by grouping key. */
     public List<Group> groups(StateView view) throws SelectorTooExpensiveException {
         String job = selector.onlyJob().orElse("");
         List<Group> found = new ArrayList<>();
@@ -105,7 +105,7 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
                                         > 1));
     }
 
-    /** Returns the refused pushes whose grouping keys are found. */
+    /** Returns the refused pushes whose grouping keys match this search. */
     public List<RefusedPush> refusedPushes(List<RefusedPush> pushes) throws SelectorTooExpensiveException {
         Selection selection = new Selection(selector, Selection.STEPS_MAX);
         WordMatcher matcher = new WordMatcher(words);

@@ -7,11 +7,14 @@ import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
 import java.util.List;
 
-/** Selects groups or series for a read. A selection by patterns remembers megabytes of results, so only one selection runs at a time. */
+/**
+ * Evaluates selectors on groups or series for read requests. Regex matching caches megabytes of results, so only one
+ * selection runs at a time.
+ */
 final class SelectorExecutor {
     private SelectorExecutor() {}
 
-    /** Work that uses a {@link Selection}. */
+    /** A task that evaluates a selector through a {@link Selection}. */
     interface Selecting<T> {
         T run() throws SelectorTooExpensiveException, InvalidParameterException;
     }

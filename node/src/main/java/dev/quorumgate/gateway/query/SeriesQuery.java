@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Chooses series of one group by a PromQL selector, for a deletion. A histogram or summary with its labels counts as one series. */
+/**
+ * Selects the series to delete from one group, using a PromQL selector. A histogram or summary with one label set
+ * counts as one series.
+ */
 public final class SeriesQuery {
     private static final int METRICS_NAMED_MAX = 100;
     private static final int SERIES_NAMED_MAX = 20;
@@ -37,18 +40,18 @@ public final class SeriesQuery {
     private final Set<String> labelNames;
     private final boolean isExact;
 
-    /** A metric, with the number of its series that match and of all its series. */
+    /** A metric with its matching and total series counts. */
     public record Metric(String name, int matching, int seriesCount) {}
 
     /** A series with all its labels. */
     public record Series(String name, List<Label> labels) {}
 
     /**
-     * The series that match.
+     * The series that match the query, and the command that deletes them.
      *
-     * @param metrics the first metrics that have such series
-     * @param series the first of the series
-     * @param bytes about the room that they need in the trash
+     * @param metrics the first few metrics with matching series
+     * @param series the first few matching series
+     * @param bytes the approximate space that the matching series need in the trash
      */
     public record Found(long count, List<Metric> metrics, List<Series> series, long bytes, Command deletion) {}
 
@@ -62,10 +65,10 @@ public final class SeriesQuery {
     }
 
     /**
-     * Parses a selector.
+     * Parses a series selector for a group.
      *
-     * @param isExact whether a series must have the labels that the selector names, and no others beside those of its group. PromQL
-     *     cannot express that, nor distinguish an empty label from a missing one
+     * @param isExact true if a series must have exactly the selector's labels, apart from its grouping labels. PromQL
+     *     can neither express this, nor distinguish an empty label from a missing label
      */
     public static SeriesQuery of(GroupingKey key, String selector, boolean isExact) throws InvalidParameterException {
         GroupSelector parsed = SelectorParser.series(selector);
@@ -90,7 +93,7 @@ public final class SeriesQuery {
         return text + " in " + key;
     }
 
-    /** Returns the series that match; empty if there is no such group. */
+    /** Returns the matching series, or empty if the group does not exist. */
     public Optional<Found> find(StateView view) throws InvalidParameterException {
         for (GroupingKey reading : key.readings()) {
             Group group = view.byKey().get(reading);
@@ -159,7 +162,10 @@ public final class SeriesQuery {
         return named == labelNames.size();
     }
 
-    /** Users copy names such as {@code x_bucket} from Prometheus, which would match nothing here. */
+    /**
+     * Rejects a histogram or summary component such as {@code x_bucket}. Users copy these names from Prometheus, but
+     * they match no stored metric.
+     */
     private void refusePartOfDistribution(Group group) throws InvalidParameterException {
         String name = metricName().orElse("");
         String whole = name.replaceFirst("_(bucket|g?sum|g?count)$", "");
@@ -171,7 +177,10 @@ public final class SeriesQuery {
         }
     }
 
-    /** The stored series lack this label, so {@code le!="1"} would delete all buckets. */
+    /**
+     * Rejects a matcher on {@code le} or {@code quantile}. Stored series lack these labels, so {@code le!="1"} would
+     * delete all buckets.
+     */
     private void refuseMatcherOnParts(MetricFamily family) throws InvalidParameterException {
         Optional<String> label = partLabel(family.type()).filter(labelNames::contains);
         if (label.isPresent()) {

@@ -25,22 +25,22 @@ import java.util.concurrent.TimeUnit;
 /**
  * Selects deleted groups and series that can be restored.
  *
- * @param deletion id of one deletion
- * @param maxAgeSeconds only deletions that are at most this old
+ * @param deletion the ID of the only deletion to select, or empty for any
+ * @param maxAgeSeconds the maximum age of the selected deletions, or empty for any
  */
 public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong maxAgeSeconds) {
     public static final String DELETION = "deletion";
     public static final String MAX_AGE = "max_age_seconds";
 
-    /** The number of deletions in an answer to a program. */
+    /** The maximum number of deletions in an API response. */
     public static final int LISTED_MAX = 100;
 
     private static final int METRICS_NAMED_MAX = 10;
 
     /**
-     * The series that one request has deleted from a group. They are selected and restored together.
+     * The series that one request deleted from a group. They are selected and restored together.
      *
-     * @param metrics the first names of their metrics
+     * @param metrics the first few metric names of the deleted series
      */
     public record SeriesDeletion(long id, long timeNanos, GroupingKey group, long series, List<String> metrics) {
         private static SeriesDeletion of(DeletedGroup deleted) {
@@ -57,7 +57,7 @@ public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong
         }
     }
 
-    /** The selected groups that one request has deleted, in the order of their keys. */
+    /** The selected groups that one request deleted, sorted by grouping key. */
     public record Deletion(long id, long timeNanos, List<GroupingKey> groups) {}
 
     public static TrashQuery of(Parameters parameters) throws InvalidParameterException {
@@ -72,11 +72,12 @@ public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong
     }
 
     /**
-     * The result of a query.
+     * The restorable deletions that match a trash query.
      *
-     * @param deletions the latest first
-     * @param pushedAgain number of selected groups that are left out, because newer pushes have replaced all of them
-     * @param seriesDeletions the latest first
+     * @param deletions the group deletions, newest first
+     * @param pushedAgain the number of matching groups that are omitted because newer pushes have replaced them
+     *     completely
+     * @param seriesDeletions the series deletions, newest first
      */
     public record Found(
             List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions, RestoreSpikeCheck jumps) {
@@ -128,7 +129,10 @@ public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong
         return new Found(List.copyOf(byId.values()), pushedAgain, series, jumps);
     }
 
-    /** During an upgrade from log format 8, a restore still skips each group that has a newer push. */
+    /**
+     * Returns whether newer pushes have replaced a deleted group, so that a restore skips it. While the cluster still
+     * uses log format 8, any newer push has that effect.
+     */
     private static boolean isPushedAgain(StateView view, DeletedGroup deleted, Group present) {
         return view.format() < LogFormat.CHECKS
                 ? present.wasPushed()

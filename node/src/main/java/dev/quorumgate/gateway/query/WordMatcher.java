@@ -8,21 +8,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** Finds words in metric names and label values, in any case. It keeps nothing: an index of the values could be as large as the groups. */
+/**
+ * Searches metric names and label values for words, ignoring case. Keeps no index, because an index of the values could
+ * be as large as the groups.
+ */
 final class WordMatcher {
     private final List<String> words;
 
-    /** @param words in lower case */
+    /** Creates a matcher for the given lowercase words. */
     WordMatcher(List<String> words) {
         this.words = words;
     }
 
-    /** Returns whether the group has all words. */
+    /** Returns whether every search word occurs in a metric name or label value of the group. */
     boolean matches(Group group) {
         return matches(group, group.key().labels());
     }
 
-    /** The same with other grouping labels. */
+    /** Returns whether every search word occurs in the group, using {@code labels} in place of its grouping labels. */
     boolean matches(Group group, List<Label> labels) {
         for (String word : words) {
             if (!isIn(word, labels) && !isInFamilies(word, group)) {
@@ -65,7 +68,7 @@ final class WordMatcher {
         return false;
     }
 
-    /** Decodes only values that are not ASCII. */
+    /** Returns whether the word occurs in a UTF-8 byte range. Decodes the bytes only if they are not ASCII. */
     private static boolean isIn(String word, byte[] bytes, int from, int to) {
         for (int start = from; start < to; start++) {
             if (bytes[start] < 0) {

@@ -1,4 +1,4 @@
-/** Searches, sorts and pages groups, jobs and the trash, for the JSON API, the web pages and the admin service. */
+/** Searches, sorts and paginates groups, jobs and the trash, for the JSON API, the web UI and the admin service. */
 @NullMarked
 package dev.quorumgate.gateway.query;
 

@@ -13,26 +13,29 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /**
- * Applies the access rules to requests. A read uses the rules of the view that it shows. The state machine decides about writes; the checks here
- * only refuse them before their body is read.
+ * Applies the access rules to requests. A read uses the rules of the state view that it reads. The state machine
+ * authorizes writes; this class only rejects them early, before their body is read.
  */
 public final class AccessControl {
     private AccessControl() {}
 
-    /** Refuses the request if there is a denial. */
+    /** Rejects the request with 403 if a denial message is present. */
     public static void refuse(Optional<String> denial) {
         if (denial.isPresent()) {
             throw new RequestException(RefusalReason.FORBIDDEN, denial.get());
         }
     }
 
-    /** Returns the part of a view for which the client has a right. Refuses the request if it has that right nowhere. */
+    /**
+     * Returns the state view filtered to the groups for which the client has the permission. Rejects the request if the
+     * client has the permission for no group.
+     */
     public static StateView permitted(Permissions client, StateView view, Permission permission) {
         refuse(client.denialForAny(permission));
         return view.permitted(client, permission);
     }
 
-    /** Returns the reports with the refused pushes to groups that the client may scrape. */
+    /** Returns the member reports, keeping only refused pushes to groups that the client may scrape. */
     public static ClusterView permitted(Permissions client, ClusterView members) {
         return client.mayAll(Permission.SCRAPE)
                 ? members
@@ -42,8 +45,9 @@ public final class AccessControl {
     }
 
     /**
-     * Returns the rights of a client. If they do not suffice, this node may lag behind a change of the rules, so it asks a majority.
-     * Without a majority the request is refused as unavailable, so that a load balancer tries another node.
+     * Returns a client's permissions. If they are insufficient, confirms them with a linearizable read, because this
+     * node may lag behind a rules change. Without a quorum, rejects the request as unavailable, so that a load balancer
+     * tries another node.
      */
     public static CompletableFuture<Permissions> current(
             StateReader reader, Client client, Predicate<Permissions> suffice) {

@@ -4,9 +4,9 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.HeapBudgets;
 
 /**
- * The size of the largest body that is read. A body that could not be parsed is refused before it takes any memory.
+ * The maximum request body size. A body that is too large to parse is rejected before it uses any memory.
  *
- * @param isOfHeap whether the heap sets it, and not {@code --push.max-body-size}
+ * @param isOfHeap true if the heap size determines the limit, false if {@code --push.max-body-size} does
  */
 public record BodyLimit(int bytes, boolean isOfHeap) {
     public static BodyLimit of(int flagBytes, HeapBudgets plan) {

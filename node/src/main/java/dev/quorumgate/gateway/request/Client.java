@@ -17,15 +17,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The sender of one request, whatever its protocol is.
+ * The client and context of one request, independent of the protocol.
  *
- * @param isOperator whether it uses the admin port, which has all rights, and its own limits on memory and threads
- * @param userNames the user of the password, or the names in a verified certificate; empty for an anonymous client
- * @param actor its name and address, as the audit log shows them
- * @param idempotencyKey marks the retries of this request
- * @param waited how long the request has waited so far
- * @param isGone whether it has closed its connection; any thread may ask, and does not wait
- * @param executor continues the request after a wait. The thread that ends the wait serves all clients
+ * @param isOperator true if the client uses the admin port, which grants all permissions and has separate memory and
+ *     thread limits
+ * @param userNames the basic auth user, or the names in a verified certificate; empty for an anonymous client
+ * @param actor the client's name and address, as shown in the audit log
+ * @param idempotencyKey identifies retries of this request
+ * @param waited supplies how long the request has waited so far
+ * @param isGone tests whether the client has closed its connection; thread-safe and non-blocking
+ * @param executor resumes the request after a wait, because the thread that ends the wait is shared by all clients
  */
 public record Client(
         boolean isOperator,
@@ -37,27 +38,29 @@ public record Client(
         BooleanSupplier isGone,
         Executor executor) {
     /**
-     * The waits of a request on this node. Both make it late.
+     * How long a request has waited on this node. Both durations count toward dropping the request if its client
+     * disconnects.
      *
-     * @param forTurn behind requests that the log had to store
-     * @param forMemory behind the bodies of other clients. That says nothing about the log, so it does not count for its timeout
+     * @param forTurn the time queued behind other writes to the Raft log
+     * @param forMemory the time spent waiting for body memory, which is unrelated to the log and does not count toward
+     *     the log's timeout
      */
     public record Waited(Duration forTurn, Duration forMemory) {
         public static final Waited NONE = new Waited(Duration.ZERO, Duration.ZERO);
     }
 
-    /** A client of the admin port, or the node itself. */
+    /** Creates a client with all permissions, for the admin port or the node itself. */
     public static Client operator(Actor actor) {
         return operator(actor, RequestLine.NONE, Optional.empty());
     }
 
     public static Client operator(Actor actor, RequestLine request, Optional<UUID> idempotencyKey) {
-        // Given the common pool itself, a future on a small machine starts a thread for each task.
+        // On a small machine, CompletableFuture starts a thread per task if it is given the common pool directly.
         Executor executor = task -> ForkJoinPool.commonPool().execute(task);
         return new Client(true, List.of(), actor, request, idempotencyKey, () -> Waited.NONE, () -> false, executor);
     }
 
-    /** Returns a hash, so that keys of any length take the same room. */
+    /** Hashes an idempotency key, so that keys of any length take the same space. Returns empty for an empty key. */
     public static Optional<UUID> hashOfKey(String key) {
         if (key.isEmpty()) {
             return Optional.empty();
@@ -66,12 +69,15 @@ public record Client(
         return Optional.of(new UUID(hash.getLong(), hash.getLong()));
     }
 
-    /** The rights of this client under the rules of a view. */
+    /** Returns this client's permissions under the state view's access rules. */
     public Permissions permissions(StateView view) {
         return isOperator ? Permissions.ALL : Permissions.of(view.rules().document(), userNames);
     }
 
-    /** Adds what the state machine needs to check the rights, and to recognize a retry. */
+    /**
+     * Wraps a command with the user names and idempotency key that the state machine needs to check permissions and
+     * detect retries.
+     */
     public Command signed(Command command) {
         if (!isOperator) {
             return new Command.Request(command, userNames, idempotencyKey);
@@ -81,7 +87,7 @@ public record Client(
                 : command;
     }
 
-    /** Its address, {@code host:port}. */
+    /** Returns the client's address as {@code host:port}. */
     public String source() {
         return actor.source();
     }

@@ -20,29 +20,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Appends the commands of requests to the log. It drops a command that is late and whose client has closed its connection: the client may have
- * sent a newer one to another node, which this one would undo.
+ * Appends clients' commands to the Raft log. Drops a delayed command whose client has disconnected, because the client
+ * may have sent a newer command to another node, which the delayed command would undo.
  *
- * <p>That a client has closed its connection proves little: {@code nc -N} closes its half at once and waits for the response. So it counts only
- * for a request that the log has held for long, or that may have waited in the socket while this process was paused.
+ * <p>A closed connection alone proves little: {@code nc -N} half-closes immediately and still waits for the response. A
+ * disconnect therefore counts only if the request has been pending for long, or may have waited in the socket while
+ * this process was paused.
  *
- * @param held how long a request waits for the log before it is late
+ * @param held how long a request may be pending before it counts as delayed
  */
 public record CommandAppender(CommandLog log, PauseDetector pauses, Duration held) {
-    /** Longer than an ordinary client has to wait. */
+    /** The default time after which a pending request counts as delayed. It exceeds a typical client's wait. */
     public static final Duration HELD = Duration.ofSeconds(1);
 
-    /** For how long after a pause requests may be older than they look. */
+    /** How long after a process pause incoming requests may be older than they appear. */
     private static final Duration AFTER_A_PAUSE = Duration.ofSeconds(2);
 
-    /** The end of a connection that is on its way behind the request arrives within this time. */
+    /** How long to wait for a connection close that is in transit behind the request. */
     private static final long END_ARRIVES_MILLIS = 100;
 
     public CommandAppender(CommandLog log) {
         this(log, PauseDetector.ofThisProcess(), HELD);
     }
 
-    /** Carries out a command with all its steps, and audits it. The future completes on the client's executor, and fails with {@link RequestException}. */
+    /**
+     * Executes a command, which may span several log entries, and writes it to the audit log. The future completes on
+     * the client's executor, and reports errors as {@link RequestException}.
+     */
     public CompletableFuture<Outcome> append(Client client, Command command) {
         CommandAudit audit = new CommandAudit(client.actor(), command, client.executor());
         CompletableFuture<Outcome> steps = MultiEntryCommandRunner.run(
@@ -81,7 +85,7 @@ public record CommandAppender(CommandLog log, PauseDetector pauses, Duration hel
     private static RequestException refusal(Client client, Throwable cause) {
         String why = String.valueOf(cause.getMessage());
         if (cause instanceof NotAppendedException) {
-            // An earlier attempt with this key, such as that of a load balancer, may have been stored.
+            // An earlier attempt with this key, for example by a load balancer, may have been stored.
             String advice = client.idempotencyKey().isPresent()
                     ? "not stored by this attempt; for an aggregated group, retry only with the same Idempotency-Key: "
                     : "not stored, it is safe to send it again: ";

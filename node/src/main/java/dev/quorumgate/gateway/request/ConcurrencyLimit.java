@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Limits how many requests do expensive work at the same time, so that some threads, processors and memory remain for others. Requests that
- * wait need no thread. Thread-safe.
+ * Limits how many requests do expensive work concurrently, so that threads, CPU and memory remain for other requests.
+ * Waiting requests occupy no thread. Thread-safe.
  */
 public final class ConcurrencyLimit {
     private final int atOnce;
@@ -18,14 +18,21 @@ public final class ConcurrencyLimit {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
-    /** @param requests what they are, for error messages */
+    /**
+     * Creates a limit on running and waiting requests.
+     *
+     * @param requests a plural noun that describes the requests in error messages
+     */
     public ConcurrencyLimit(int atOnce, int waitingMax, String requests) {
         this.atOnce = atOnce;
         this.waitingMax = waitingMax;
         this.requests = requests;
     }
 
-    /** Runs {@code work}, now or later on a thread of the pool. Fails with {@link RequestException} (503) if too many others wait. */
+    /**
+     * Runs {@code work} immediately on the calling thread, or later on the pool. Fails with {@link RequestException}
+     * (503) if too many requests are waiting.
+     */
     public <T> CompletableFuture<T> run(Supplier<T> work, Executor pool) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable turn = () -> {
@@ -33,10 +40,10 @@ public final class ConcurrencyLimit {
             try {
                 T value = work.get();
                 complete = () -> result.complete(value);
-            } catch (Throwable failure) { // such a request gets a response, too
+            } catch (Throwable failure) { // the request still needs a response
                 complete = () -> result.completeExceptionally(failure);
             }
-            passOn(pool); // first, since what follows may take long
+            passOn(pool); // first, because completion callbacks may be slow
             complete.run();
         };
         synchronized (this) {

@@ -2,9 +2,9 @@ package dev.quorumgate.gateway.request;
 
 import dev.quorumgate.state.command.Outcome;
 
-/** Why a request was refused. The admin port reports a push with the same status as HTTP does. */
+/** The reason why a request was rejected, with its HTTP status. The admin port reports the same status for a push. */
 public enum RefusalReason {
-    // The node that received the request decides these.
+    // Detected by the node that received the request.
     MALFORMED(400, "malformed"),
     UNSUPPORTED_TYPE(415, "malformed"),
     /** The push has more series or longer labels than the flags allow. */
@@ -14,10 +14,10 @@ public enum RefusalReason {
     TIMEOUT(408, "timeout"),
     FORBIDDEN(403, "forbidden"),
     NOT_FOUND(404, "malformed"),
-    /** Another number of groups matches than a deletion expects. */
+    /** The number of matching groups differs from the number that a deletion expects. */
     UNEXPECTED_COUNT(409, "malformed"),
 
-    // The state machine decides these.
+    // Detected by the state machine.
     INCONSISTENT(400, "inconsistent"),
     NOT_ADDABLE(400, "inconsistent"),
     KEY_REUSED(422, "inconsistent"),
@@ -25,9 +25,9 @@ public enum RefusalReason {
     RULE_LIMIT(429, "limit"),
     GROUP_TOO_LARGE(413, "limit"),
 
-    // The request may be right, but the node or the cluster cannot serve it now.
+    // The request may be valid, but the node or cluster cannot serve it now.
     UNAVAILABLE(503, "unavailable"),
-    /** The request is late, and its client has gone. */
+    /** The request was delayed, and its client has disconnected. */
     ABANDONED(503, "abandoned"),
     NO_SPACE(507, "no_space"),
     OUTCOME_UNKNOWN(504, "unknown");
@@ -56,17 +56,20 @@ public enum RefusalReason {
         return status;
     }
 
-    /** The value of the label {@code reason} in the metric of refused pushes. */
+    /** Returns the value of the {@code reason} label in the refused pushes metric. */
     public String label() {
         return label;
     }
 
-    /** Whether the same request may succeed soon. */
+    /** Returns whether retrying the same request may succeed soon. */
     public boolean isTemporary() {
         return this == TIMEOUT || status >= UNAVAILABLE.status;
     }
 
-    /** Whether the push contradicts stored groups, or exceeds a limit on them. */
+    /**
+     * Returns whether the state machine rejected the push because it conflicts with stored groups or exceeds a limit on
+     * them.
+     */
     public boolean isOfCluster() {
         return switch (this) {
             case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE -> true;

@@ -11,7 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a request, with the reason and the text for its client. It is a value rather than a fault, so it has no stack trace. */
+/**
+ * Thrown to reject a request, with a reason and a message for the client. A rejection is an expected result, so the
+ * exception has no stack trace.
+ */
 public final class RequestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -22,12 +25,16 @@ public final class RequestException extends RuntimeException {
     private final transient Optional<GroupingKey> key;
     private final transient SortedMap<String, Object> details;
 
-    /** @param text the cause, followed by the remedy, without a final line feed */
+    /**
+     * Creates a rejection.
+     *
+     * @param text the message for the client: the cause, followed by the remedy, without a trailing newline
+     */
     public RequestException(RefusalReason reason, String text) {
         this(reason, text, null);
     }
 
-    /** @param cause the failure of the log */
+    /** Creates a rejection caused by a failure to append to the Raft log. */
     RequestException(RefusalReason reason, String text, @Nullable Throwable cause) {
         this(reason, text, text, cause, Optional.empty(), Collections.emptySortedMap());
     }
@@ -46,12 +53,12 @@ public final class RequestException extends RuntimeException {
         this.details = details;
     }
 
-    /** Refuses a request with a part that cannot be used. */
+    /** Creates the rejection for an invalid request parameter. */
     public static RequestException of(InvalidParameterException invalid) {
         return invalid(invalid.parameter(), String.valueOf(invalid.getMessage()));
     }
 
-    /** Refuses a request whose command the state machine has rejected. */
+    /** Creates the rejection for a command that the state machine did not accept. */
     public static RequestException of(Outcome.Rejected rejected) {
         RefusalReason reason = RefusalReason.of(rejected.cause());
         return reason.status() == RefusalReason.INCONSISTENT.status()
@@ -59,7 +66,7 @@ public final class RequestException extends RuntimeException {
                 : new RequestException(reason, rejected.reason());
     }
 
-    /** Refuses a push with a text that begins like that of the Pushgateway. */
+    /** Creates a push rejection whose message starts with the Pushgateway's error prefix. */
     public static RequestException likeThePushgateway(RefusalReason reason, String explanation) {
         return new RequestException(
                 reason,
@@ -78,7 +85,7 @@ public final class RequestException extends RuntimeException {
         return new RequestException(RefusalReason.NOT_FOUND, "there is no group " + key).about(key);
     }
 
-    /** Refuses a body that exceeds {@code --push.max-body-size}. */
+    /** Creates the rejection for a body that exceeds {@code --push.max-body-size}. */
     public static RequestException bodyTooLarge(int bytesMax) {
         return new RequestException(
                 RefusalReason.TOO_LARGE,
@@ -86,25 +93,25 @@ public final class RequestException extends RuntimeException {
                         + " bytes, before or after decompression; push less at a time, or raise --push.max-body-size");
     }
 
-    /** The same with one more detail: a text, a whole number, or texts by name. */
+    /** Returns a copy with an additional machine-readable detail, which is a string, an integer or a map of strings. */
     public RequestException with(String name, Object value) {
         SortedMap<String, Object> more = new TreeMap<>(details);
         more.put(name, value);
         return new RequestException(reason, text(), explanation, getCause(), key, more);
     }
 
-    /** The same with the group that it concerns. */
+    /** Returns a copy that identifies the affected group. */
     public RequestException about(GroupingKey group) {
         return new RequestException(reason, text(), explanation, getCause(), Optional.of(group), details)
                 .with(GROUP, group.asMap());
     }
 
-    /** The same with grouping labels that may be invalid. */
+    /** Returns a copy that identifies the affected group by its grouping labels, which may be invalid. */
     public RequestException about(Map<String, String> labels) {
         return RefusedPush.keyOf(labels).map(this::about).orElse(this).with(GROUP, labels);
     }
 
-    /** The group that it concerns; empty if the request names no valid one. */
+    /** Returns the affected group's key, or empty if the request names no valid group. */
     public Optional<GroupingKey> key() {
         return key;
     }
@@ -121,17 +128,17 @@ public final class RequestException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    /** The text without the words with which the Pushgateway begins it. */
+    /** Returns the message without the Pushgateway's error prefix. */
     public String explanation() {
         return explanation;
     }
 
-    /** The failure of the log, if that is why the request was refused. */
+    /** Returns the Raft log failure that caused the rejection, if any. */
     public Optional<Exception> logFailure() {
         return getCause() instanceof Exception failure ? Optional.of(failure) : Optional.empty();
     }
 
-    /** Details for programs, where the format of the response has room for them. */
+    /** Returns machine-readable details, for response formats that can include them. */
     public SortedMap<String, Object> details() {
         return details;
     }

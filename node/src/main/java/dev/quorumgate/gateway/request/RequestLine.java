@@ -1,8 +1,10 @@
 package dev.quorumgate.gateway.request;
 
-/** A request as logs and the list of refused pushes name it. The path and the query are not decoded. */
+/**
+ * A request's method, path and query, as shown in logs and the refused push list. The path and query are not decoded.
+ */
 public record RequestLine(String method, String path, String query) {
-    /** For a request that no log names. */
+    /** The placeholder for a request that is never logged. */
     public static final RequestLine NONE = new RequestLine("", "", "");
 
     public static RequestLine ofGrpc(String fullMethodName) {

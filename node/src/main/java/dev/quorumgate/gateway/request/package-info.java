@@ -1,6 +1,6 @@
 /**
- * What all requests share: their {@link dev.quorumgate.gateway.request.Client}, the check of its rights, the way of
- * their commands to the log, and the {@link dev.quorumgate.gateway.request.RefusalReason} for a refusal.
+ * Types shared by all requests: the {@link dev.quorumgate.gateway.request.Client}, permission checks, command
+ * submission to the Raft log, and the {@link dev.quorumgate.gateway.request.RefusalReason} for a rejection.
  */
 @NullMarked
 package dev.quorumgate.gateway.request;

@@ -14,18 +14,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a group is failing.
+ * Describes why a group's run or push failed.
  *
- * @param timeNanos when it failed, in Unix nanoseconds; for a run that never ended, its start
- * @param reason a sentence for people
- * @param source address of the client; empty if it is unknown
- * @param output the end of the output of the run; empty if there is none
- * @param host as the client has named it; it may be empty
+ * @param timeNanos the time of the failure, or the start of an unfinished run, in Unix nanoseconds
+ * @param reason a human-readable explanation
+ * @param source the client's address, or empty if unknown
+ * @param output the tail of the run's output, or empty if there is none
+ * @param host the host name sent by the client; may be empty
  */
 public record FailureCause(
         Cause cause, GroupingKey key, long timeNanos, String reason, String source, String output, String host) {
 
-    /** The kinds of faults. */
+    /** The category of a failure, as shown in an alert's {@code cause} label. */
     public enum Cause {
         REFUSED,
         CONDITION,
@@ -81,7 +81,7 @@ public record FailureCause(
                 start.host());
     }
 
-    /** Older runs have lost their texts. */
+    /** Formats the reason for a failed run. Older runs no longer have their detail message. */
     private static String reasonOf(Run failed) {
         return switch (failed.kind()) {
             case EXITED -> "exit code " + (long) failed.value();
@@ -101,7 +101,7 @@ public record FailureCause(
         return value == (double) (long) value ? Long.toString((long) value) : Double.toString(value);
     }
 
-    /** Returns the later of two faults; the first one if they are simultaneous. */
+    /** Returns the later of two failures, or the first argument if they are simultaneous. */
     public static FailureCause later(@Nullable FailureCause one, FailureCause other) {
         return one != null && one.timeNanos >= other.timeNanos ? one : other;
     }

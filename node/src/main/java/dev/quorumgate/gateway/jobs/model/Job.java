@@ -17,22 +17,25 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * All groups with the same value of the label {@code job}.
+ * The monitoring status of a job, which consists of all groups with the same {@code job} label.
  *
- * @param groups number of stored groups; 0 if all pushes were refused, or if only a rule names the job
- * @param failingGroups number of failing checks
- * @param pushTimeNanos time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for never
- * @param lastSuccess that of the check that gives the job its state; for a failed one-off, that of the whole job
- * @param expectation empty if there are too few runs to judge, or if the job is not expected to run
- * @param failure the latest one of the failing groups
- * @param lastOutput the latest failed run that has output, also if the job has recovered since
- * @param runningSince the start of a run that has not ended, and still may
- * @param runs the latest runs, the oldest one first
- * @param reports the latest results of single groups, the newest one first; empty in a list of jobs
- * @param description what the job says about itself, whether a rule overrides it or not; the latest of its checks
- * @param explanation why it has its state, and what will end it
- * @param groupingNotes where automatic grouping has affected the job; empty in a list of jobs
- * @param checks the requested ones, with problems first; empty in a list of jobs
+ * @param groups the number of stored groups; 0 if all pushes were rejected, or if only a rule names the job
+ * @param failingGroups the number of failing checks
+ * @param pushTimeNanos the time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for
+ *     never
+ * @param lastSuccess the last success of the check that determines the job's state, or of the whole job if that check
+ *     is a failed one-off
+ * @param expectation the next expected run, or empty if there are too few runs to learn an interval, or no run is
+ *     expected
+ * @param failure the latest unresolved failure
+ * @param lastOutput the latest failed run that has output, even if the job has since recovered
+ * @param runningSince the start of a run that is in progress and within its time limit
+ * @param runs the latest runs, oldest first
+ * @param reports the latest results of individual groups, newest first; empty in a job list
+ * @param description the most recently changed ping settings among the checks, even if a rule overrides them
+ * @param explanation why the job is in its state, and what will change the state
+ * @param groupingNotes hints on how automatic grouping has affected the job; empty in a job list
+ * @param checks the requested checks, worst state first; empty in a job list
  */
 public record Job(
         String name,
@@ -56,11 +59,11 @@ public record Job(
         int checkCount,
         List<CheckState> checks) {
     /**
-     * One check of a job. See {@link Job} for the fields of the same names.
+     * The monitoring status of one check. Components with the same name as in {@link Job} have the same meaning.
      *
-     * @param address has a star for each generated part
-     * @param lastGroup the key of the group that has reported last
-     * @param isSilent whether it has missed a run, while other groups meet the schedule of its rule
+     * @param address the check's labels, with a wildcard for each generated value
+     * @param lastGroup the key of the group that reported last
+     * @param isSilent true if the check has missed a run while other groups satisfy its rule's schedule
      */
     public record CheckState(
             GroupingKey address,
@@ -80,14 +83,14 @@ public record Job(
             List<Advice> advice) {}
 
     /**
-     * A setting that a check may need.
+     * A suggested setting for a check.
      *
-     * @param parameter for its pings, encoded for a query, such as {@code run_labels=instance}
-     * @param rule the same as an entry of the rules
+     * @param parameter the setting as a URL-encoded ping parameter, such as {@code run_labels=instance}
+     * @param rule the setting as a YAML rule
      */
     public record Advice(String sentence, String parameter, String rule) {}
 
-    /** The settings that pings have stated, with the group, the client and the time of their last change. */
+    /** The settings declared in pings, with the group, client address and time of their last change. */
     public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {}
 
     /** Where a setting comes from. */
@@ -101,14 +104,14 @@ public record Job(
         }
     }
 
-    /** A check that is not failing now, but fails again and again. */
+    /** A flapping check, which is not currently failing but has failed repeatedly in recent runs. */
     public record Flaky(GroupingKey key, int failures, int runs) {
         public String reason() {
             return failures + " of the last " + runs + " runs have failed";
         }
     }
 
-    /** The first of these that applies. */
+    /** The state of a job or check. The first constant that applies is used. */
     public enum State {
         FAILING(0),
         OVERDUE(1),
@@ -121,7 +124,7 @@ public record Job(
             this.rank = rank;
         }
 
-        /** Returns the place in a list, which has problems first. */
+        /** Returns the sort rank, which is lower for worse states. */
         public int rank() {
             return rank;
         }
@@ -132,12 +135,12 @@ public record Job(
     }
 
     /**
-     * The run that will be overdue first.
+     * The expected run with the earliest deadline, and the schedule that requires it.
      *
-     * @param since when the schedule began to apply, in Unix seconds; 0 if it always did
-     * @param rule the number of the rule that has the schedule
-     * @param graceOrigin empty for the default
-     * @param isExplained whether a failure is the reason why the run is missing
+     * @param since when the schedule took effect, in Unix seconds, or 0 if it has always applied
+     * @param rule the number of the rule that sets the schedule, if any
+     * @param graceOrigin where the grace period was set, or empty for the default
+     * @param isExplained true if a failure explains why the run is missing
      */
     public record Expectation(
             Schedule schedule,
@@ -165,17 +168,20 @@ public record Job(
     }
 
     /**
-     * The overdue ones among the checks that are judged by themselves.
+     * A summary of the overdue checks among a job's separately evaluated checks.
      *
-     * @param judged number of all such groups
-     * @param first those that have been silent for longest
+     * @param judged the number of checks that are expected to run
+     * @param first the overdue checks whose last run is oldest
      */
     public record SilentGroups(int count, int judged, List<Silent> first) {}
 
-    /** An overdue group, with the end of its last run in Unix nanoseconds; 0 for never. */
+    /** An overdue check and the end of its last run, in Unix nanoseconds, or 0 if it has never run. */
     public record Silent(GroupingKey key, long lastRunNanos) {}
 
-    /** Returns a rule that would let the job be judged; empty if its history or a rule is enough. */
+    /**
+     * Returns a YAML rule that would give the job a schedule, or empty if the job already has a schedule or a regular
+     * learned interval.
+     */
     public Optional<String> suggestedRule() {
         boolean isUncertain =
                 expectation.map(known -> !known.schedule().isRegular()).orElse(state == State.NEW);

@@ -7,9 +7,9 @@ import java.util.Locale;
 public record JobOrder(Sort sort, boolean isDescending) {
     public static final JobOrder PROBLEMS_FIRST = of(Sort.STATE);
 
-    /** The sort key. */
+    /** The field by which jobs are sorted. */
     public enum Sort {
-        /** Problems first, then the latest failure or run. */
+        /** Sorts failing and overdue jobs first, and then by the most recent failure or run. */
         STATE,
         NAME,
         LAST_RUN;
@@ -20,13 +20,13 @@ public record JobOrder(Sort sort, boolean isDescending) {
     }
 
     /**
-     * The sort values of a job.
+     * The values by which a job is sorted.
      *
-     * @param latestNanos the time of its failure, or else of its last run
+     * @param latestNanos the time of the job's latest failure, or of its last run if it is not failing
      */
     public record Place(String name, int rank, long latestNanos, long lastRunNanos) {}
 
-    /** Returns the order with the default direction for this key. */
+    /** Returns the order by the given field, in that field's default direction. */
     public static JobOrder of(Sort sort) {
         return new JobOrder(sort, sort == Sort.LAST_RUN);
     }

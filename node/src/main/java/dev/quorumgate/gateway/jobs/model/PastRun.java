@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One run of a job, on all its groups.
+ * One run of a job, across all its groups.
  *
- * @param time when it ended; when it was expected, if it was missed; when it started, if it has not ended
- * @param duration that of its slowest group, if pings have reported it
- * @param reason why it failed, or which groups have missed it; otherwise empty
- * @param group the one that failed, or else the last one, if that is known
- * @param host as the client has named it; it may be empty
- * @param output only the last failure of each group has it
+ * @param time when the run ended; for a missed run, when it was due; for an unfinished run, when it started
+ * @param duration the slowest group's duration, if reported
+ * @param reason why the run failed, or how many groups missed it; otherwise empty
+ * @param group the group that failed, or else the group that reported last, if known
+ * @param host the host name sent by the client; may be empty
+ * @param output the run's output, which is kept only for each group's last failure
  */
 public record PastRun(
         Result result,
@@ -28,7 +28,7 @@ public record PastRun(
         return new PastRun(Result.MISSED, time, Optional.empty(), reason, group, "", "");
     }
 
-    /** What became of a run. */
+    /** The outcome of a run. */
     public enum Result {
         OK,
         FAILED,
