@@ -86,7 +86,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
-/** The admin service. Each call is implemented in the class that it is passed to. */
+/** Implements the gRPC admin service by delegating each RPC to a handler class, such as {@link GroupCalls}. */
 public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase implements Closeable {
     private static final Duration LONG = Duration.ofHours(1);
 
@@ -116,10 +116,10 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     private final MembershipCalls members;
 
     /**
-     * Creates the service, without a port.
+     * Creates the admin service, without binding a port.
      *
-     * @param refusals refused pushes of this node
-     * @param flagsOfNewNodes the flags of this node that a new node needs as well
+     * @param refusals this node's counts of refused pushes
+     * @param flagsOfNewNodes this node's flags that a joining node must also use
      */
     public AdminEndpoint(
             ClusterAdmin admin,
@@ -155,7 +155,10 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         members = new MembershipCalls(admin, membership, flagsOfNewNodes, deletions::trashBytesMax);
     }
 
-    /** The service for a gRPC server, with deadlines and with the mark of forwarded calls. */
+    /**
+     * Returns the gRPC service definition, with interceptors that apply deadlines, identify the operator and detect
+     * forwarded calls.
+     */
     public ServerServiceDefinition definition() {
         Map<String, Duration> longer = Map.of(
                 AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), LONG,

@@ -15,7 +15,7 @@ import dev.quorumgate.proto.admin.AlarmKind;
 import dev.quorumgate.proto.admin.ClearAlarmsReply;
 import dev.quorumgate.proto.admin.ClearAlarmsRequest;
 
-/** Clears alarms whose cause is gone. Each member checks the alarms that it has raised. */
+/** Handles the RPC that clears alarms whose cause is resolved. Each member rechecks the alarms that it raised. */
 final class AlarmCalls {
     private final ClusterAdmin admin;
     private final CallForwarder forwarding;
@@ -36,7 +36,7 @@ final class AlarmCalls {
                 .flatMap(report -> report.alarms().stream())
                 .anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED && isRequested(alarm, request));
         if (needsComparison && !request.getDryRun()) {
-            verification.run(1, deadline); // a member with the same data as the majority clears the alarm
+            verification.run(1, deadline); // a member that matches the majority clears the alarm
         }
         ClearAlarmsReply.Builder reply = ClearAlarmsReply.newBuilder();
         for (Member member : view.configuration().all()) {

@@ -13,7 +13,10 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends backups of this node, one at a time: each reads all of the store. */
+/**
+ * Handles the RPC that streams a backup from this node. Only one backup runs at a time, because each reads the whole
+ * store.
+ */
 final class BackupCalls {
     private static final Logger logger = LoggerFactory.getLogger(BackupCalls.class);
 

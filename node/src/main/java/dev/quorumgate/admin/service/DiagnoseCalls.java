@@ -28,9 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Reports the machine and the users of a node, and which members it can reach. */
+/** Handles the RPC that reports a node's host environment, its configured users, and which members it can reach. */
 final class DiagnoseCalls {
-    /** Timeout for one port or one report. */
+    /** The timeout for probing one port or fetching one status report. */
     private static final Duration REACH = Duration.ofMillis(1500);
 
     private final ClusterAdmin admin;
@@ -39,9 +39,9 @@ final class DiagnoseCalls {
     private final Supplier<HostDiagnostics> surroundings;
 
     /**
-     * The logins of the members, by their names.
+     * The authentication settings of the cluster's members, by member name.
      *
-     * @param unknown the members that do not answer, or run a version that does not report them
+     * @param unknown the members that do not respond, or whose version does not report these settings
      */
     record MemberLogins(Map<String, AuthenticationConfig> known, List<String> unknown) {
         static final MemberLogins NOT_ASKED = new MemberLogins(Map.of(), List.of());
@@ -55,7 +55,7 @@ final class DiagnoseCalls {
         this.surroundings = surroundings;
     }
 
-    /** Runs on the named member, or on this node if there is no name. */
+    /** Collects diagnostics from the member named in the request, or from this node if the name is empty. */
     DiagnoseReply diagnose(DiagnoseRequest request, CallDeadline deadline) throws Exception {
         return request.getName().isEmpty()
                 ? here(request, deadline)
@@ -67,7 +67,10 @@ final class DiagnoseCalls {
                         left -> here(request, left));
     }
 
-    /** Asks all members. A short round comes first, so that a member that hangs does not use up the time of the call. */
+    /**
+     * Fetches the authentication settings of all members. A short status poll comes first, so that a hung member does
+     * not use up the RPC's deadline.
+     */
     MemberLogins logins(CallDeadline deadline) {
         ClusterView view = MemberPoll.ask(admin, deadline);
         Map<String, AuthenticationConfig> known = new HashMap<>();
@@ -139,7 +142,7 @@ final class DiagnoseCalls {
                         .setIntervalSeconds(status.interval().toSeconds())
                         .setNewestFile(status.newest().map(Path::toString).orElse(""))
                         .setProblem(status.problem().orElse("")));
-        reached.forEach(each -> reply.addReach(each.join()));
+        reached.forEach(probe -> reply.addReach(probe.join()));
         return reply.build();
     }
 
@@ -157,7 +160,10 @@ final class DiagnoseCalls {
         });
     }
 
-    /** The minimum difference between the clock of another node and this one. The other node may have answered at any time since the request. */
+    /**
+     * Returns the smallest possible offset of another node's clock from the local clock, given that the node may have
+     * read its clock at any time during the round trip.
+     */
     static long offsetMillis(NodeReport report, Instant asked, Duration answeredAfter) {
         Instant clock = report.clock();
         if (clock.isBefore(asked)) {

@@ -17,12 +17,15 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Drains this node before a stop. */
+/** Handles the RPC that drains or undrains this node, and that requests permission to stop the node. */
 final class DrainCalls {
     private static final Logger logger = LoggerFactory.getLogger(DrainCalls.class);
     private static final long PAUSE_MILLIS = 50;
 
-    /** A client that has not repeated its call for this long no longer waits. */
+    /**
+     * How long a stop request stays queued. A client that has not polled within this time is assumed to have stopped
+     * waiting.
+     */
     private static final long QUEUED_MILLIS_MAX = 10_000;
 
     private final ClusterAdmin admin;
@@ -34,7 +37,10 @@ final class DrainCalls {
         this.stopCheck = new SafeStopCheck(admin);
     }
 
-    /** Returns when another node leads, or when this one has to stay the leader. */
+    /**
+     * Drains or undrains this node. A draining leader waits for another node to take over, unless no other voter is
+     * ready or the deadline passes.
+     */
     SetDrainedReply set(SetDrainedRequest request, CallDeadline deadline) throws Exception {
         if (!request.getDrained()) {
             admin.stopPermission().revoke();
@@ -67,12 +73,12 @@ final class DrainCalls {
         if (others.olderVersionGoesFirst() && permission.state() != StopState.PERMITTED) {
             return answer(admin.setDrained(false), new SafeStopCheck.Result(Stop.COSTS_MAJORITY, others));
         }
-        // A check without any time left would find no majority.
+        // Reserve half of the time for the stop check, which would find no quorum if no time were left.
         boolean before = drain(others, deadline.left().dividedBy(2));
         return answer(before, stopCheck.run(others, request, deadline));
     }
 
-    /** Drains this node, and waits for another leader. Returns whether it was drained before. */
+    /** Drains this node, and waits for leadership to move away. Returns whether the node was already drained. */
     private boolean drain(PeerVoterStatus others, Duration time) throws InterruptedException {
         long end = System.nanoTime() + time.toNanos();
         boolean before = admin.setDrained(true);

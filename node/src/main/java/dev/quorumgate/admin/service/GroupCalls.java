@@ -48,16 +48,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Reads and deletes groups. Like over HTTP, every node can do that. */
+/** Handles the RPCs that read and delete groups. As with the HTTP API, any node can serve them. */
 final class GroupCalls {
 
     private static final int LIMIT = 100;
     private static final int NAMED_MAX = 20;
 
-    /** The number of groups of a list that are sorted at a time. */
+    /** The maximum number of groups sorted at a time while streaming a group list. */
     private static final int SORTED_MAX = 5000;
 
-    /** The longest text in one message, which is copied several times on its way. */
+    /**
+     * The maximum size of a group's exposition text in one gRPC message, which is copied several times before it is
+     * sent.
+     */
     private static final long TEXT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
     private final ClusterAdmin admin;
@@ -141,7 +144,7 @@ final class GroupCalls {
         }
         Outcome.Accepted deleted =
                 deadline.await(deletions.deleteGroups(OperatorIdentity.client(), view(deadline), deletion));
-        // The deletion has succeeded even if its id cannot be read.
+        // The deletion has succeeded even if its ID cannot be read.
         StateView after = reader.linearizable()
                 .exceptionally(failure -> StateView.EMPTY)
                 .completeOnTimeout(StateView.EMPTY, 2, TimeUnit.SECONDS)
@@ -152,7 +155,10 @@ final class GroupCalls {
                 .build();
     }
 
-    /** It has no view, which would keep the deleted groups on a full heap. */
+    /**
+     * The keys of the groups selected for deletion. Holds no state view, which would keep the deleted groups in memory
+     * when the heap is full.
+     */
     private record Selected(List<GroupingKey> keys, long sequence) {}
 
     private Selected select(StateView view, GroupDeletion deletion, boolean isListed, DeleteGroupsReply.Builder reply) {

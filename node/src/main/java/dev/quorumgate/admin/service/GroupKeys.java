@@ -7,13 +7,15 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import java.util.List;
 
-/** Parses grouping keys, with the same rules as for the paths of pushes. */
+/** Converts grouping keys to and from protobuf labels, with the same validation as for push URLs. */
 final class GroupKeys {
     private static final String RESERVED_PREFIX = "__";
 
     private GroupKeys() {}
 
     /**
+     * Converts protobuf labels to a grouping key.
+     *
      * @throws RequestException if the labels are not a valid grouping key
      */
     static GroupingKey of(List<dev.quorumgate.proto.admin.Label> labels, NameRules names) {
@@ -36,7 +38,7 @@ final class GroupKeys {
         }
     }
 
-    /** {@code job} first, then the others by name. */
+    /** Converts a grouping key to protobuf labels, with {@code job} first and the other labels sorted by name. */
     static List<dev.quorumgate.proto.admin.Label> messages(GroupingKey key) {
         return key.labels().stream()
                 .sorted((one, other) -> Boolean.compare(isJob(other), isJob(one)))

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node knows about its machine.
+ * Diagnostic information about a node's host, JVM and configuration.
  *
- * @param fileLimit maximum number of open files; 0 if unknown
- * @param storageKind type of the file system, such as ext4 or tmpfs; empty if unknown
- * @param heapHolders the largest users of the heap, in words
+ * @param fileLimit the maximum number of open files, or 0 if unknown
+ * @param storageKind the file system type, such as ext4 or tmpfs, or empty if unknown
+ * @param heapHolders a human-readable description of the largest heap consumers
  */
 public record HostDiagnostics(
         long fileLimit,
@@ -30,11 +30,11 @@ public record HostDiagnostics(
     }
 
     /**
-     * A certificate of the node.
+     * A TLS certificate that the node uses.
      *
-     * @param use who sees it
-     * @param end of its validity
-     * @param missingHost the host of this member, if the certificate is not valid for it; otherwise empty
+     * @param use the parties to which the node presents the certificate, such as "clients"
+     * @param end the certificate's expiry time
+     * @param missingHost this member's host if the certificate is not valid for that host, otherwise empty
      */
     public record Certificate(String use, String file, String subject, Instant end, String missingHost) {}
 }

@@ -3,11 +3,11 @@ package dev.quorumgate.admin.service;
 import java.lang.management.ManagementFactory;
 
 /**
- * The JVM of a node, as the launcher has started it.
+ * The version and launch settings of a node's JVM.
  *
- * @param profile the name of its options; empty if the launcher has not started it
- * @param cacheFile the trained cache that it was given; empty if there is none
- * @param usesCache false if it has no such cache, or has rejected it
+ * @param profile the name of the JVM options profile, or empty if the launcher did not start the JVM
+ * @param cacheFile the path of the AOT cache, or empty if none was specified
+ * @param usesCache true if an AOT cache was specified and the JVM accepted it
  */
 public record JavaRuntime(String version, String profile, String cacheFile, boolean usesCache) {
     private static final String CACHE_OPTION = "-XX:AOTCache=";
@@ -17,7 +17,8 @@ public record JavaRuntime(String version, String profile, String cacheFile, bool
                 .filter(option -> option.startsWith(CACHE_OPTION))
                 .map(option -> option.substring(CACHE_OPTION.length()))
                 .reduce("", (earlier, later) -> later);
-        // A JVM that rejects its cache does not fall back to the archive of its own classes, so it shares nothing.
+        // A JVM that rejects its AOT cache does not fall back to the default CDS archive, so it reports no class
+        // sharing.
         return new JavaRuntime(
                 System.getProperty("java.version", ""),
                 System.getProperty("quorumgate.profile", ""),

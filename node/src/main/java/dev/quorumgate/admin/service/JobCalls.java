@@ -40,7 +40,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Lists and retires jobs, and lists the pushes that the members have refused. */
+/** Handles the RPCs that list jobs, retire jobs, and list the refused pushes of all members. */
 final class JobCalls {
     private static final int NAMED_MAX = 20;
     private static final int PAGE_BYTES = 2 << 20;
@@ -78,7 +78,10 @@ final class JobCalls {
         return reply.build();
     }
 
-    /** Each run repeats the labels of its group, which can be very long. */
+    /**
+     * Serializes a job as JSON, or returns empty bytes if the JSON reaches the size limit. The limit is needed because
+     * each run repeats its group's labels, which can be very long.
+     */
     private static ByteString json(Job job) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
@@ -125,7 +128,7 @@ final class JobCalls {
         return reply.build();
     }
 
-    /** With the same checks as over HTTP. */
+    /** Converts the request to a job query, with the same validation as the HTTP API. */
     private static JobQuery query(ListJobsRequest request) throws InvalidParameterException {
         Map<String, List<String>> given = new HashMap<>();
         given.put("job", List.of(request.getJob()));

@@ -14,7 +14,7 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Transfers leadership. Runs on the leader. */
+/** Handles the RPC that transfers leadership. Runs on the leader. */
 final class LeadershipCalls {
     private final ClusterAdmin admin;
     private final CallForwarder forwarding;

@@ -10,38 +10,48 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The other voters, as a node that is to be stopped sees them in one round of reports.
+ * The status of the other voters (peers), from one poll by a node that is about to stop. {@link SafeStopCheck} uses the
+ * status to decide whether a quorum would remain.
  *
- * @param isForced whether the operator accepts that all drained nodes stop
+ * @param isForced true if the operator accepts that all drained nodes stop
  */
 record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
     boolean hasReady() {
         return reports().anyMatch(NodeReport::isReady);
     }
 
-    /** Whether this node has no vote, or all others may stop already. */
+    /**
+     * Returns whether this node can stop without a quorum check, because it is a non-voter or all other voters already
+     * have permission to stop.
+     */
     boolean needNoMajority() {
         return !view.configuration().isVoter(self.id())
                 || reports().filter(this::isGivenUp).count() == members().count();
     }
 
-    /** Whether each of them reports that it is to be stopped. A silent one may have failed, so it does not count. */
+    /**
+     * Returns whether every other voter reports that it is about to stop. An unreachable voter may have failed, so it
+     * does not count as stopping.
+     */
     boolean areAllLeaving() {
         return reports().filter(this::isLeaving).count() == members().count();
     }
 
-    /** Whether there is a leader, and those that answer are a majority together with this node. */
+    /** Returns whether the cluster has a leader, and the reachable voters, including this node, form a quorum. */
     boolean showWorkingCluster() {
         return view.leader().isPresent()
                 && reports().count() + 1 >= view.safety().majority();
     }
 
-    /** Whether a majority keeps running and has applied a log index. */
+    /** Returns whether a quorum of other voters will keep running and has applied the given log index. */
     boolean areMajority(long index) {
         return isMajority(report -> keepsRunning(report) && report.appliedIndex() >= index);
     }
 
-    /** Whether a majority keeps running if the voters with later names give up their claims. */
+    /**
+     * Returns whether a quorum would keep running without this node, provided that voters whose names sort later
+     * withdraw their pending requests to stop.
+     */
     boolean mayBeMajority() {
         return isMajority(report -> keepsRunning(report) || isLaterClaim(report));
     }
@@ -51,8 +61,9 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
     }
 
     /**
-     * Whether this node and one of an older version could wait for each other. That one waits for drained nodes with
-     * earlier names, so this node has to stay in service until it is back.
+     * Returns whether this node must let a drained peer of an older version stop first, to avoid a deadlock. Older
+     * versions wait for drained nodes whose names sort earlier, so this node must stay in service until the peer has
+     * restarted.
      */
     boolean olderVersionGoesFirst() {
         return !needNoMajority()
@@ -78,12 +89,18 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
         return mayStop(report) || report.stopState() == StopState.QUEUED;
     }
 
-    /** A claim is not enough, because it may be refused. */
+    /**
+     * Returns whether the voter has permission to stop, or is drained during a forced stop. A pending request to stop
+     * is not enough, because it may be rejected.
+     */
     private boolean isGivenUp(NodeReport report) {
         return report.stopState() == StopState.PERMITTED || (isForced && report.drained());
     }
 
-    /** A full disk does not stop a member from voting, and the remedy may be to restart one member after the other. */
+    /**
+     * Returns whether the voter will remain available for a quorum. A voter with a full disk counts, because it can
+     * still vote, and the remedy may be a rolling restart.
+     */
     private boolean keepsRunning(NodeReport report) {
         return !mayStop(report)
                 && (report.isReady() || report.drained())

@@ -23,7 +23,7 @@ import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.storage.codec.SavedGroupCodec;
 import java.util.Optional;
 
-/** Pushes by operators, with the same checks and texts as over HTTP. */
+/** Handles the push RPC for operators, with the same validation and messages as the HTTP API. */
 final class PushCalls {
     private static final int OK = 200;
 
@@ -84,7 +84,7 @@ final class PushCalls {
                 .setSeries(result.size().series());
         if (result instanceof PushResult.Refused refused) {
             if (refused.refusal().logFailure().isPresent()) {
-                throw refused.refusal(); // it is a gRPC error, as in all other calls
+                throw refused.refusal(); // becomes a gRPC error, as in all other RPCs
             }
             return reply.setStatus(refused.reason().status())
                     .setText(refused.text())

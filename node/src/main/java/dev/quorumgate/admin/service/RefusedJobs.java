@@ -17,7 +17,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The jobs with the most refused pushes. Each member counts the pushes that it received. */
+/**
+ * Finds the jobs with the most refused pushes in the cluster. Each member counts only the pushes that it received, so
+ * this class merges the members' counts.
+ */
 final class RefusedJobs {
     private final ClusterAdmin admin;
     private final CallForwarder forwarding;
@@ -29,7 +32,10 @@ final class RefusedJobs {
         this.refusals = refusals;
     }
 
-    /** Adds them, and the members that did not answer. */
+    /**
+     * Adds the jobs with the most refused pushes to the reply, along with the names of the members that did not
+     * respond.
+     */
     void addTo(TopReply.Builder reply, int limit, CallDeadline deadline) {
         if (ForwardingHeader.isForwarded() || admin.configuration().all().size() <= 1) {
             refusals.top(limit).forEach(entry -> reply.addJobsByRefusals(message(entry)));

@@ -36,7 +36,8 @@ final class ReplicaVerifier {
     VerifyReply run(int differencesMax, CallDeadline deadline) throws Exception {
         long index = -1;
         ClusterView view = null;
-        // Another mark, such as that of a health check, may follow this one. Then it is tried again.
+        // Members retain only their latest barrier, so retry if another barrier, such as a health check's, follows
+        // ours.
         for (int i = 0; i < TRIES && (view == null || !isOfOneMark(view, index)); i++) {
             index = deadline.await(admin.mark(deadline.leftForAnother()));
             view = MemberPoll.ask(admin, index, deadline.left().dividedBy(2));
@@ -53,7 +54,10 @@ final class ReplicaVerifier {
         return wanted <= 0 ? DIFFERENCES : Math.min(wanted, DIFFERENCES_MAX);
     }
 
-    /** Whether all responses so far are for the same mark. */
+    /**
+     * Returns whether every member that has applied {@code index} reports its state hash for the barrier entry at that
+     * index.
+     */
     private static boolean isOfOneMark(ClusterView view, long index) {
         return view.reports().values().stream()
                 .allMatch(report -> report.appliedIndex() < index || isMarkedAt(report, index));
@@ -93,7 +97,10 @@ final class ReplicaVerifier {
         return reply.setEqual(!differ && comparable.size() == members.size()).build();
     }
 
-    /** Sends each compared member the result: whether it has the same data as the majority. It then raises or clears an alarm. */
+    /**
+     * Notifies each compared member whether its data matches the majority's, so that the member raises or clears its
+     * alarm.
+     */
     private void sendResults(VerifyReply.Builder reply, List<Member> compared, long index) {
         Map<String, Long> hashes = reply.getMembersList().stream()
                 .filter(row -> row.getProblem().isEmpty())
@@ -112,7 +119,7 @@ final class ReplicaVerifier {
                 .orElseGet(() -> view.silent().getOrDefault(id, "does not respond"));
     }
 
-    /** Compares the groups of all members in the order of their keys. */
+    /** Compares the members' group hashes in key order, and adds up to {@code max} differing groups to the reply. */
     private void addDifferences(
             VerifyReply.Builder reply, List<Member> members, List<Member> asked, int max, CallDeadline deadline)
             throws IOException {
@@ -147,7 +154,7 @@ final class ReplicaVerifier {
         }
     }
 
-    /** The remaining digests of one member. */
+    /** A cursor over one member's group digests, in key order. */
     private static final class Digests {
         static final Digests NONE = new Digests(List.<GroupDigest>of().iterator());
 
@@ -163,7 +170,10 @@ final class ReplicaVerifier {
             return Optional.ofNullable(first);
         }
 
-        /** Returns the hash of a group and moves to the next one; 0 if the member does not have the group. */
+        /**
+         * Returns the member's hash of the given group and advances the cursor, or returns 0 if the member lacks the
+         * group.
+         */
         long take(GroupDigest group) {
             GroupDigest mine = first;
             if (mine == null || mine.compareKeys(group) != 0) {

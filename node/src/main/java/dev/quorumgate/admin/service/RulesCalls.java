@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Shows and replaces the rules. */
+/** Handles the RPCs that read and replace the cluster's rules. */
 final class RulesCalls {
     private static final int NAMED_MAX = 1000;
     private static final int KEY_LENGTH_MAX = 250;

@@ -13,9 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether this node gets the permission to stop. The node first shows a claim in its report, and then reads the
- * reports of the others. So of two nodes that do this at the same time, at least one sees the other. If both do, the one with
- * the later name gives up its claim.
+ * Decides whether this node may stop without causing a loss of quorum.
+ *
+ * <p>The node first publishes a stop claim (its intent to stop) in its status report, and then reads the other voters'
+ * reports. If two nodes do this concurrently, at least one sees the other's claim. If both do, the node whose name
+ * sorts later has lower priority, and withdraws its claim.
  */
 final class SafeStopCheck {
     private static final Logger logger = LoggerFactory.getLogger(SafeStopCheck.class);
@@ -23,7 +25,7 @@ final class SafeStopCheck {
 
     private final ClusterAdmin admin;
 
-    /** A decision, and the reports that it rests on. */
+    /** The decision whether this node may stop, and the voter reports on which the decision is based. */
     record Result(Stop stop, PeerVoterStatus others) {}
 
     SafeStopCheck(ClusterAdmin admin) {
@@ -31,14 +33,18 @@ final class SafeStopCheck {
     }
 
     /**
-     * @param others recent reports, so that a node without a chance makes no claim that holds up the others
+     * Decides whether this node may stop, and grants the permission if so.
+     *
+     * @param others the other voters' recent status, checked first so that a node that cannot stop does not block other
+     *     nodes by announcing its intent to stop
      */
     Result run(PeerVoterStatus others, SetDrainedRequest request, CallDeadline deadline) throws InterruptedException {
         if (others.needNoMajority() || (request.getAllowFullStop() && others.areAllLeaving())) {
             return grantUnchecked(Stop.SAFE, others);
         }
         if (others.mayBeMajority()) {
-            // A node that was just restarted may be ready before the leader reaches it, so it has to apply a new mark.
+            // A restarted node may be ready before the leader reaches it, so require the peers to apply a new barrier
+            // entry.
             Optional<Long> mark = mark(deadline);
             return mark.isPresent() ? claim(others, mark.get(), deadline) : new Result(Stop.COSTS_MAJORITY, others);
         }

@@ -15,7 +15,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.StateView;
 import java.util.OptionalLong;
 
-/** Deletes series of one group. */
+/** Handles the RPC that deletes selected series from a group. */
 final class SeriesCalls {
     private final StateReader reader;
     private final DeletionService deletions;
@@ -40,7 +40,7 @@ final class SeriesCalls {
         } catch (RequestException e) {
             throw e.reason() == RefusalReason.NOT_FOUND
                     ? GroupCalls.noGroup(view, key)
-                    : e; // adds advice on the options
+                    : e; // adds a hint about CLI options
         }
     }
 

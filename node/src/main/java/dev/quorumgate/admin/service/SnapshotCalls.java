@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Takes snapshots, on one member or all. */
+/** Handles the RPC that takes a Raft snapshot on one member or on all members. */
 final class SnapshotCalls {
     private final ClusterAdmin admin;
     private final CallForwarder forwarding;
@@ -69,7 +69,10 @@ final class SnapshotCalls {
         return CreateSnapshotReply.newBuilder().addSnapshots(one).build();
     }
 
-    /** A temporary thread for each member, because there are few members and each call blocks. */
+    /**
+     * Returns an executor that runs each task on a new thread, in the current gRPC context. A thread per member is used
+     * because members are few and each call blocks.
+     */
     private static java.util.concurrent.Executor inContext(String name) {
         Context context = Context.current();
         return task -> {

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Reports the state of the cluster. */
+/** Handles the RPCs that report the cluster's status, health and alarms. */
 final class StatusCalls {
     private final ClusterAdmin admin;
 
@@ -82,14 +82,15 @@ final class StatusCalls {
             } else if (report.role() == RaftStatus.Role.LEADER
                     && !report.configuration().has(admin.self().id())
                     && admin.configuration().has(admin.self().id())) {
-                // Its index is one of another log. The alarm TWO_LEADERS follows only after some seconds.
+                // The member's index belongs to a different Raft log. The TWO_LEADERS alarm takes several seconds to
+                // fire.
                 row.setReached(false)
                         .setProblem("leads a cluster without " + admin.self().name());
             } else {
                 String alarms = report.alarms().stream()
                         .map(alarm -> alarm.kind() + ": " + alarm.detail())
                         .collect(Collectors.joining("; "));
-                // a restarting node answers until it stops, and has not returned yet
+                // A restarting node keeps responding until it exits, but must not count as healthy yet.
                 row.setProblem(
                         alarms.isEmpty()
                                 ? report.pushesRefusedBecause()

@@ -12,7 +12,10 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.util.Comparator;
 
-/** Lists the largest groups and jobs, from this node's data and without a confirmation by a majority. */
+/**
+ * Handles the RPC that lists the largest groups and jobs. Reads this node's local state, without confirmation from a
+ * quorum.
+ */
 final class TopCalls {
     private static final int LIMIT = 10;
     static final int LIMIT_MAX = 1000;

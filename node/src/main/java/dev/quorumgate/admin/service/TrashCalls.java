@@ -16,7 +16,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.select.InvalidParameterException;
 import java.util.OptionalLong;
 
-/** Lists and restores deleted groups and series. */
+/** Handles the RPCs that list and restore deleted groups and series. */
 final class TrashCalls {
 
     private final StateReader reader;

@@ -20,7 +20,10 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The versions of the time zone database, such as 2026a. Java has its own copy, which system updates do not replace. */
+/**
+ * Reads the time zone database versions, such as 2026a, of the JVM and the operating system. The JVM has its own copy,
+ * which system updates do not replace.
+ */
 final class TzdataVersions {
     private static final Pattern HEADER = Pattern.compile("# version (\\d{4}[a-z]+)");
 
@@ -30,7 +33,7 @@ final class TzdataVersions {
         return ZoneRulesProvider.getVersions("UTC").lastKey();
     }
 
-    /** Returns the version that the C library, and thus cron, uses; empty if it is unknown. */
+    /** Returns the tzdata version used by the C library, and thus by cron, or an empty string if unknown. */
     static String systemVersion() {
         return versionIn(Path.of(System.getenv().getOrDefault("TZDIR", "/usr/share/zoneinfo")));
     }
@@ -44,7 +47,7 @@ final class TzdataVersions {
         }
     }
 
-    /** Returns the zones of the schedules in rules and pings, except those with a fixed offset, such as UTC. */
+    /** Returns the time zones of the cron schedules in rules and pings, excluding fixed-offset zones such as UTC. */
     static List<String> scheduleZones(StateView view) {
         Set<String> zones = new TreeSet<>();
         Consumer<Optional<ScheduleSpec>> collect = timing ->
@@ -66,7 +69,7 @@ final class TzdataVersions {
         try {
             return ZoneId.of(zone).getRules().isFixedOffset();
         } catch (DateTimeException e) {
-            return false; // a member with newer data has accepted it
+            return false; // a member with newer tzdata accepted this zone
         }
     }
 }

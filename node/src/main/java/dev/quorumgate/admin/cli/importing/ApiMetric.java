@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A metric from the query API. Its numbers are texts, the shortest ones that read back as the same number, so nothing is
- * lost.
+ * A metric as the Pushgateway's query API returns it. The API encodes each number as the shortest string that parses to
+ * the same value, so no precision is lost.
  */
 record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
     private static final String BUCKETS = "buckets";
 
-    /** Labels sorted by name. */
+    /** Wraps a metric's JSON object, and sorts its labels by name. */
     static ApiMetric of(MetricType type, Map<?, ?> json) throws SourceException {
         return new ApiMetric(type, labels(JsonTrees.map(json, "labels")), json);
     }
@@ -38,7 +38,10 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
         return List.copyOf(labels);
     }
 
-    /** The metric as it was pushed; empty if the API omits a part of it, as for native histograms. */
+    /**
+     * Returns the pushed metric in protobuf form, or empty if the query API omits some of its data, as it does for
+     * native histograms.
+     */
     Optional<Metric> metric() throws SourceException {
         Metric.Builder metric = Metric.newBuilder();
         for (Label label : labels) {
@@ -59,7 +62,10 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
         return Optional.of(metric.build());
     }
 
-    /** Whether this is the same state of the metric, judged by the values that change with each observation. */
+    /**
+     * Returns whether the scraped metric has the same state as this metric. Compares only the values that change with
+     * every observation.
+     */
     boolean isSameStateAs(Metric scraped) throws SourceException {
         return switch (type) {
             case COUNTER -> isSame("value", scraped.getCounter().getValue());
@@ -69,7 +75,7 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
                 isSameCount(scraped.getSummary().getSampleCount(), 0)
                         && isSame("sum", scraped.getSummary().getSampleSum());
             case HISTOGRAM -> isSameHistogram(scraped.getHistogram());
-            // the Pushgateway shows nothing about them
+            // The Pushgateway's query API shows no values for gauge histograms.
             case GAUGE_HISTOGRAM -> !json.containsKey("count") || isSameHistogram(scraped.getHistogram());
         };
     }
@@ -80,7 +86,9 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
     }
 
     /**
-     * @param fraction overrides {@code whole} if above 0
+     * Returns whether this metric's sample count equals a scraped count.
+     *
+     * @param fraction the floating-point count, which overrides the integer count if positive
      */
     private boolean isSameCount(long whole, double fraction) throws SourceException {
         return fraction > 0
@@ -140,7 +148,9 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
         return parse(JsonTrees.string(json, key), key);
     }
 
-    /** Whether the count is an integer. Fractions are written with a point or an exponent. */
+    /**
+     * Parses an unsigned integer. Returns empty for a floating-point count, which has a decimal point or an exponent.
+     */
     private static Optional<Long> asWhole(String text) {
         try {
             return Optional.of(Long.parseUnsignedLong(text));

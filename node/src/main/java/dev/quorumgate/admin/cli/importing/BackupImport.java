@@ -23,12 +23,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The selected groups of a backup that was read once, and is intact. */
+/** Imports the selected groups from a backup file that has already been checked for corruption. */
 record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey> selected) {
     /**
-     * The result for a group.
+     * The result of importing one group from a backup.
      *
-     * @param refusal why it was refused; empty if it was not
+     * @param refusal why the cluster rejected the group, or empty if the group was accepted
      */
     record Imported(
             GroupingKey key,
@@ -38,7 +38,10 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
             Set<BackupEffect> effects,
             Optional<String> refusal) {}
 
-    /** Checks a file, or finds the newest backup of this cluster in a directory that has a selected group. */
+    /**
+     * Opens and validates a backup file. If the path is a directory, uses this cluster's newest backup that contains a
+     * selected group.
+     */
     static BackupImport open(Path path, String clusterId, Predicate<GroupingKey> selected, Consumer<String> warnings)
             throws IOException {
         if (!Files.isDirectory(path)) {
@@ -74,7 +77,11 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
         }
     }
 
-    /** @param cluster is called by several threads */
+    /**
+     * Sends the selected groups and group tombstones to the cluster, and reports the result for each.
+     *
+     * @param cluster performs the push RPC; must be thread-safe
+     */
     void run(Function<PushRequest, PushReply> cluster, Consumer<Imported> results) throws IOException {
         try (CallPipeline<Imported> calls = new CallPipeline<>(results)) {
             Set<String> storedJobs = new HashSet<>();

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The output of an import from a backup. It counts all groups, and keeps only the first ones of each result. Used by one thread. */
+/**
+ * Builds the CLI output of a backup import. Counts all groups, but lists only a limited number per result. Not
+ * thread-safe.
+ */
 final class BackupImportReport {
     private static final int TABLE_ROWS_MAX = 20;
     private static final int DATA_ROWS_MAX = 1000;
@@ -43,11 +46,7 @@ final class BackupImportReport {
     }
 
     void add(Imported group) {
-        Result result = group.refusal().isPresent()
-                ? Result.REFUSED
-                : hasChanged(group)
-                        ? Result.STORED
-                        : group.effects().isEmpty() ? Result.UNCHANGED : Result.PUSHED_SINCE;
+        Result result = classify(group);
         groups++;
         group.effects().forEach(effect -> effects.merge(effect, 1L, Long::sum));
         if (result == Result.STORED) {
@@ -59,6 +58,16 @@ final class BackupImportReport {
         } else {
             unlisted++;
         }
+    }
+
+    private static Result classify(Imported group) {
+        if (group.refusal().isPresent()) {
+            return Result.REFUSED;
+        }
+        if (hasChanged(group)) {
+            return Result.STORED;
+        }
+        return group.effects().isEmpty() ? Result.UNCHANGED : Result.PUSHED_SINCE;
     }
 
     private static boolean hasChanged(Imported group) {
@@ -74,7 +83,11 @@ final class BackupImportReport {
         return results.containsKey(Result.REFUSED);
     }
 
-    /** @param rules the text of those in force */
+    /**
+     * Builds the report from the groups added so far.
+     *
+     * @param rules the text of the cluster's current rules, for comparison with the backup's rules
+     */
     Report of(BackupImport backup, String rules) {
         BackupManifest manifest = backup.outline().manifest();
         Report report = new Report()

@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** Runs a limited number of calls at the same time, and passes their results on in order. Used by one thread. */
+/** Runs a bounded number of calls concurrently, and delivers their results in submission order. Not thread-safe. */
 final class CallPipeline<T> implements AutoCloseable {
     private static final int AT_A_TIME = 8;
 
@@ -28,9 +28,9 @@ final class CallPipeline<T> implements AutoCloseable {
     }
 
     /**
-     * Starts a call, and waits while too many are in progress.
+     * Starts a call, first blocking while too many calls are in flight.
      *
-     * @throws StatusRuntimeException of an earlier call
+     * @throws StatusRuntimeException if an earlier call failed
      */
     void submit(Callable<T> call) {
         while (underWay.size() >= AT_A_TIME) {
@@ -39,7 +39,11 @@ final class CallPipeline<T> implements AutoCloseable {
         underWay.add(threads.submit(call));
     }
 
-    /** Waits for all calls; throws like {@link #submit}. */
+    /**
+     * Waits for all submitted calls to complete.
+     *
+     * @throws StatusRuntimeException if a call failed
+     */
     void finish() {
         while (!underWay.isEmpty()) {
             settleOne();

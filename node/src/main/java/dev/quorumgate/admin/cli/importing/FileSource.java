@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Reads the file of a Pushgateway. A damaged file is refused before any group is sent. */
+/** Reads groups from a Pushgateway persistence file. A corrupt file is rejected before any group is sent. */
 record FileSource(Path file) implements ImportSource {
-    /** No node takes a larger push. */
+    /** The size limit for one group. No node accepts a larger push. */
     private static final int GROUP_BYTES_MAX = 256 << 20;
 
     @Override

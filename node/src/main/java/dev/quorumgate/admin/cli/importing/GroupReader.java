@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Builds groups from the query API. The API shows the state of one moment, so no group is half old and half new. The scrape
- * is from another moment, and only completes series whose state is the same in both. Used by one thread.
+ * Builds groups from the Pushgateway's query API, and fills in missing details from a scrape. The API response is a
+ * consistent snapshot, so no group mixes old and new values. The scrape is taken at a different time, so it is used
+ * only for series whose state is the same in both. Not thread-safe.
  */
 final class GroupReader {
     private static final String LABELS = "labels";
@@ -27,7 +28,6 @@ final class GroupReader {
     private final ImportWarnings losses;
     private final boolean isScraped;
 
-    /** @param isScraped whether there was a scrape */
     GroupReader(ScrapeIndex scrape, Predicate<GroupingKey> selector, boolean isScraped, ImportWarnings losses) {
         this.scrape = scrape;
         this.selector = selector;
@@ -35,7 +35,10 @@ final class GroupReader {
         this.losses = losses;
     }
 
-    /** The group from an element of the API's data; empty if it is not selected or cannot be imported. */
+    /**
+     * Parses one element of the query API's {@code data} array. Returns empty if the group is not selected or cannot be
+     * imported.
+     */
     Optional<PushgatewayGroup> read(Object element) throws SourceException {
         if (!(element instanceof Map<?, ?> source)) {
             throw new SourceException("its query API has a group that is not a JSON object");
@@ -48,7 +51,10 @@ final class GroupReader {
         }
     }
 
-    /** Its series are accounted for, but the group that they belong to is unknown. */
+    /**
+     * Skips a group whose grouping key is hidden by a family named {@code labels}. Marks the group's series as seen, so
+     * that they are not also reported as found only in the scrape.
+     */
     private Optional<PushgatewayGroup> withoutLabels(Map<?, ?> source) throws SourceException {
         losses.add(Loss.HIDDEN_LABELS, "families " + source.keySet());
         for (Map.Entry<?, ?> each : source.entrySet()) {
@@ -140,7 +146,10 @@ final class GroupReader {
         }
     }
 
-    /** Grouping labels have texts as values, and families have objects. */
+    /**
+     * Returns whether a JSON object is a metric family rather than a set of grouping labels, whose values are all
+     * strings.
+     */
     private static boolean isFamily(Map<?, ?> source) {
         return source.containsKey("time_stamp")
                 && source.containsKey("type")
@@ -148,7 +157,10 @@ final class GroupReader {
                 && (source.get("metrics") instanceof List || "null".equals(source.get("metrics")));
     }
 
-    /** One of the gateway's own times, converted from seconds; 0 if it is missing. */
+    /**
+     * Reads a timestamp gauge such as {@code push_time_seconds}, and converts it to nanoseconds. Returns 0 if the gauge
+     * is missing.
+     */
     private static long nanos(Map<?, ?> source, String family) throws SourceException {
         if (source.get(family) instanceof Map<?, ?> gauge
                 && gauge.get("metrics") instanceof List<?> metrics

@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Turns a group of a backup into requests. A large group needs several, because totals can outgrow any push. For one use. */
+/**
+ * Converts a group from a backup into push requests. A large group needs several requests, because aggregated totals
+ * can outgrow the push size limit. Single-use.
+ */
 final class GroupSplitter {
     private static final int PART_BYTES = 256 << 10;
     private static final int PART_SERIES = 2000;
@@ -40,7 +43,9 @@ final class GroupSplitter {
     private int bytes;
     private int series;
 
-    /** What the backup says about a group beside its own record. See {@link GroupBackupState}. */
+    /**
+     * The backup data that applies to a group but is stored outside the group's record. See {@link GroupBackupState}.
+     */
     record Context(long savedAtNanos, boolean isGone, Optional<JobRunCounters.Description> settingsOfJob) {}
 
     private GroupSplitter(Group group, Context context) {
@@ -54,7 +59,7 @@ final class GroupSplitter {
         try {
             return new GroupSplitter(group, context).split();
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // all of it is in memory
+            throw new UncheckedIOException(e); // cannot happen: all I/O is in memory
         }
     }
 
@@ -64,7 +69,10 @@ final class GroupSplitter {
                 .toList();
     }
 
-    /** Log format 7 has stored totals that lack a label of their key. A push would set that label on them. */
+    /**
+     * Returns the grouping key reduced to the labels that all series share. Log format 7 stored totals that lack one of
+     * their grouping labels, and a push with the full key would add that label to them.
+     */
     private static GroupingKey fittingKey(GroupingKey key, List<GroupFamily> families) {
         List<Label> shared = new ArrayList<>(key.labels());
         for (GroupFamily family : families) {
@@ -124,7 +132,10 @@ final class GroupSplitter {
         series = 0;
     }
 
-    /** Starts without an end are left out. Their end was lost with the group, so they would look like runs that hang. */
+    /**
+     * Builds the group metadata that accompanies the current request. Omits unfinished runs, which would appear to hang
+     * because their completion was lost with the group.
+     */
     private GroupBackupState saved() throws IOException {
         Map<String, Long> times = new TreeMap<>();
         part.forEach(family -> times.put(

@@ -12,16 +12,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Pushes groups, several at the same time. Used by one thread. */
+/** Pushes imported Pushgateway groups to the cluster, several at a time. Not thread-safe. */
 public final class GroupUploader implements AutoCloseable {
     static final int STATUS_OK = 200;
 
-    /** Errors that concern a single group. All others would fail the remaining groups as well. */
+    /** The gRPC status codes that affect only one group. Any other error would also fail the remaining groups. */
     private static final Set<Status.Code> OF_ONE_GROUP =
             Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
 
     /**
-     * gRPC's text for a message that exceeds the node's limit. The same status code also means that a node is overloaded.
+     * The gRPC error text for a message that exceeds the node's size limit. The status code is ambiguous, because it
+     * also signals overload.
      */
     private static final String TOO_LARGE = "exceeds maximum size";
 
@@ -36,29 +37,29 @@ public final class GroupUploader implements AutoCloseable {
     /** The effect of the import on a group. */
     public enum Result {
         STORED,
-        /** The cluster had it with these metrics and times already. */
+        /** The cluster already had the group, with the same metrics and timestamps. */
         UNCHANGED,
-        /** It was pushed to the cluster later, and stays as it is. */
+        /** The cluster has a newer push to the group, so the group is not changed. */
         PUSHED_SINCE,
-        /** It was deleted from the cluster later, and stays deleted. */
+        /** The group was deleted from the cluster after the imported push, and stays deleted. */
         DELETED_SINCE,
         REFUSED
     }
 
     /**
-     * The result for a group.
+     * The result of importing one group.
      *
-     * @param refusal why it was refused; empty if it was not
-     * @param totals the effect on counts that were pushed to the cluster
+     * @param refusal why the cluster rejected the group, or empty if the group was accepted
+     * @param totals the import's effect on totals that the cluster had already aggregated
      */
     public record Pushed(
             GroupingKey key, int families, int series, Result result, String refusal, PushReply.OwnTotals totals) {}
 
     /**
-     * A transfer to a cluster.
+     * Creates an uploader.
      *
-     * @param cluster pushes a group; called by several threads
-     * @param options the fields that all requests share
+     * @param cluster performs the push RPC; must be thread-safe
+     * @param options the fields that all push requests share
      */
     public GroupUploader(Function<PushRequest, PushReply> cluster, PushRequest options) {
         this.cluster = cluster;
@@ -66,20 +67,24 @@ public final class GroupUploader implements AutoCloseable {
     }
 
     /**
-     * Pushes a group, and waits while too many are in progress.
+     * Starts pushing a group, first blocking while too many pushes are in flight.
      *
-     * @throws StatusRuntimeException of an earlier group, if it makes no sense to continue
+     * @throws StatusRuntimeException if an earlier push failed with an error that would also fail the remaining groups
      */
     public void push(PushgatewayGroup group) {
         calls.submit(() -> send(group));
     }
 
-    /** Waits for all groups; throws like {@link #push}. */
+    /**
+     * Waits for all pushes to complete.
+     *
+     * @throws StatusRuntimeException if a push failed with an error that is not specific to its group
+     */
     public void finish() {
         calls.finish();
     }
 
-    /** The results so far, in the order of the groups. */
+    /** Returns the import results collected so far, in submission order. */
     public List<Pushed> pushed() {
         return pushed;
     }
@@ -94,8 +99,7 @@ public final class GroupUploader implements AutoCloseable {
                 .addAllLabels(labels(group.key()))
                 .setContentType(PushgatewayGroup.CONTENT_TYPE)
                 .setBody(group.body())
-                // The group as the old gateway has it, without families that an earlier import or another client has
-                // left in the cluster.
+                // Replace the whole group, to drop any families left by an earlier import or another client.
                 .setReplaceGroup(true)
                 .setPushedAtNanos(group.pushedAtNanos())
                 .setFailedAtNanos(group.failedAtNanos());
@@ -131,7 +135,10 @@ public final class GroupUploader implements AutoCloseable {
         return reply.getUnchanged() ? Result.UNCHANGED : Result.STORED;
     }
 
-    /** The response of the cluster. An error that concerns this group alone is returned as a refusal. */
+    /**
+     * Sends a push request, and retries while the node reports {@code RESOURCE_EXHAUSTED}. An error that affects only
+     * this group is returned as a rejection instead of being thrown.
+     */
     static PushReply reply(Function<PushRequest, PushReply> cluster, PushRequest request) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -146,7 +153,7 @@ public final class GroupUploader implements AutoCloseable {
                     throw e;
                 }
             }
-            Thread.sleep(PAUSE_MILLIS); // it is overloaded or has no space
+            Thread.sleep(PAUSE_MILLIS); // the node is overloaded or out of space
         }
     }
 }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code import}: copies the groups of a Pushgateway or of a backup. */
+/** The {@code import} command, which copies groups from a Pushgateway or a backup into the cluster. */
 @Command(
         name = "import",
         description = {
@@ -190,7 +190,10 @@ public final class ImportCommand extends OnlineCommand {
         return endpoints.stub(timeout()).status(StatusRequest.getDefaultInstance());
     }
 
-    /** An older node would overlook a field of the request, and replace the totals. */
+    /**
+     * Fails unless every reachable member supports the given log format. An older node would ignore a request field
+     * that it does not know, and overwrite the totals.
+     */
     private void requireFormat(StatusReply status, int format, String feature) {
         for (StatusReply.Row member : status.getMembersList()) {
             if (member.getSilentBecause().isEmpty() && member.getReport().getLogFormatMax() < format) {
@@ -209,7 +212,7 @@ public final class ImportCommand extends OnlineCommand {
         }
     }
 
-    /** Returns nothing if the source is a file. */
+    /** Parses the Pushgateway URL and its connection options. Returns empty if the import source is a local path. */
     private Optional<SourceAddress> address() throws IOException, GeneralSecurityException {
         if (!origin.contains("://") && !Files.notExists(Path.of(origin))) {
             if (user != null || passwordFile != null || caFile != null) {

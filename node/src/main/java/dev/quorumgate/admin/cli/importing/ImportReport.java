@@ -12,23 +12,32 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The output of an import: a count for each result, and the groups in the order of their keys. */
+/**
+ * Builds the CLI output of a Pushgateway import: the number of groups per result, and a list of groups sorted by
+ * grouping key.
+ */
 final class ImportReport {
-    /** For each result in a table. Refused groups are all listed, because each needs attention. */
+    /**
+     * The maximum number of table rows per import result. Rejected groups are always listed, because each needs
+     * attention.
+     */
     private static final int ROWS_MAX = 20;
 
     private final List<Pushed> groups;
     private final boolean isDryRun;
     private final List<Pushed> listed = new ArrayList<>();
 
-    /** @param isForPeople whether to list only some groups of each result, and no unchanged ones */
+    /**
+     * Creates a report.
+     *
+     * @param isForPeople true to limit the rows per result and omit unchanged groups
+     */
     ImportReport(List<Pushed> groups, boolean isDryRun, boolean isForPeople) {
         this.groups = groups;
         this.isDryRun = isDryRun;
         for (Result result : Result.values()) {
-            long rows = !isForPeople || result == Result.REFUSED
-                    ? Long.MAX_VALUE
-                    : result == Result.UNCHANGED ? 0 : ROWS_MAX;
+            long tableRows = result == Result.UNCHANGED ? 0 : ROWS_MAX;
+            long rows = !isForPeople || result == Result.REFUSED ? Long.MAX_VALUE : tableRows;
             with(result).sorted(Comparator.comparing(Pushed::key)).limit(rows).forEach(listed::add);
         }
         listed.sort(Comparator.comparing(Pushed::key));
@@ -38,7 +47,7 @@ final class ImportReport {
         return with(result).count();
     }
 
-    /** Returns the number of groups that the table leaves out for their number. */
+    /** Returns the number of groups omitted from the table because of the row limit. */
     long unlisted() {
         return Math.max(0, groups.size() - count(Result.UNCHANGED) - listed.size());
     }
@@ -72,7 +81,7 @@ final class ImportReport {
         return report;
     }
 
-    /** Returns a sentence for each way in which counts are missing from totals. */
+    /** Returns a warning for each way in which the import leaves aggregated totals incomplete. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         long kept = count(PushReply.OwnTotals.KEPT);

@@ -5,18 +5,18 @@ import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The origin of the groups of an import. */
+/** A source of groups to import: a running Pushgateway or its persistence file. */
 interface ImportSource {
-    /** Returns its URL or path. */
+    /** Returns the source's URL or file path. */
     String name();
 
-    /** Returns the version of the Pushgateway; empty if it is unknown. */
+    /** Returns the Pushgateway version, or an empty string if unknown. */
     String version();
 
     /**
-     * Reads the selected groups.
+     * Passes each group that matches the selector to the consumer.
      *
-     * @param losses receives what cannot be imported
+     * @param losses collects warnings about data that cannot be imported
      */
     void read(Predicate<GroupingKey> selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
             throws InterruptedException;

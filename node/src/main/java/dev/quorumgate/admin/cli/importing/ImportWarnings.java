@@ -7,11 +7,14 @@ import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What could not be imported: how often, why, and an example. Used by one thread. */
+/**
+ * Collects warnings about data that could not be imported, with a count, a reason and an example for each kind. Not
+ * thread-safe.
+ */
 public final class ImportWarnings {
     private final Map<Loss, Met> met = new EnumMap<>(Loss.class);
 
-    /** The kinds of data that can be lost. */
+    /** The kinds of data that an import can lose. */
     public enum Loss {
         NEVER_PUSHED("groups without any successful push", "they contain only the time of the failure"),
         HIDDEN_LABELS(
@@ -40,7 +43,7 @@ public final class ImportWarnings {
 
     private record Met(long count, String first) {}
 
-    /** Returns whether a group is worth an import, and counts it otherwise. */
+    /** Returns whether the group has had a successful push and should be imported. Records a warning otherwise. */
     boolean admits(PushgatewayGroup group) {
         if (!group.wasPushed()) {
             add(Loss.NEVER_PUSHED, Label.format(group.key().labels()));
@@ -61,7 +64,7 @@ public final class ImportWarnings {
         return found == null ? 0 : found.count;
     }
 
-    /** Appends a table of the warnings. */
+    /** Appends a table of the warnings to the report. */
     public void appendTo(Report report) {
         Report.Section section = report.section("left_behind")
                 .column("what", "LEFT BEHIND")

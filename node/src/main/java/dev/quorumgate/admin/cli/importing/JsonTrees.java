@@ -18,8 +18,8 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads responses of the query API, {@code {"status":"success","data":…}}, as trees of maps, lists and strings. If the data
- * is a list, it is passed on element by element, so it is never in memory as a whole.
+ * Parses Pushgateway query API responses, {@code {"status":"success","data":…}}, into trees of maps, lists and strings.
+ * A {@code data} array is streamed element by element, so it is never fully in memory.
  */
 final class JsonTrees {
     private static final int STRING_CHARS_MAX = 64 << 20;
@@ -35,12 +35,15 @@ final class JsonTrees {
 
     private JsonTrees() {}
 
-    /** Receives one element of the data. */
+    /** Receives each element of a response's {@code data} field. */
     interface Taker {
         void take(Object element) throws SourceException;
     }
 
-    /** Passes on the elements of the data one after the other. Data that is not a list counts as one element. */
+    /**
+     * Passes each element of the response's {@code data} array to the consumer. A {@code data} object counts as a
+     * single element.
+     */
     static void readData(InputStream in, Taker taker) throws IOException, SourceException {
         Reader text = new InputStreamReader(in, StandardCharsets.UTF_8);
         boolean isSeen = false;
@@ -72,13 +75,13 @@ final class JsonTrees {
         }
     }
 
-    /** The value at the position of the parser. Numbers become strings. */
+    /** Reads the JSON value at the parser's current position. Numbers become strings. */
     private static Object tree(JsonParser json) {
         JsonTreeReader reader = JsonParser::getString;
         return Objects.requireNonNull(reader.readTree(json));
     }
 
-    /** The value of a map, which must be a map itself. */
+    /** Returns the JSON object stored under {@code key}, or throws if the value is missing or has another type. */
     static Map<?, ?> map(Map<?, ?> parent, String key) throws SourceException {
         if (parent.get(key) instanceof Map<?, ?> map) {
             return map;

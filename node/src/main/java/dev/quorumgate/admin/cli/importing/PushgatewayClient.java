@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
 
-/** Sends requests to a Pushgateway. Used by one thread. */
+/** An HTTP client for the Pushgateway being imported. Not thread-safe. */
 final class PushgatewayClient {
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
@@ -30,7 +30,9 @@ final class PushgatewayClient {
     private final HttpClient client;
 
     /**
-     * @param maxWait for the beginning of each response, and for each pause in it
+     * Creates a client.
+     *
+     * @param maxWait the timeout for connecting, for the response headers, and for each read of the body
      */
     PushgatewayClient(SourceAddress address, Duration maxWait) {
         this.address = address;
@@ -44,7 +46,11 @@ final class PushgatewayClient {
         client = builder.build();
     }
 
-    /** Sends a request. A status other than 200 becomes an exception that ends the command. */
+    /**
+     * Sends a GET request and returns the response body.
+     *
+     * @throws CliException if the request fails or the status is not 200
+     */
     InputStream get(String path) throws InterruptedException {
         HttpResponse<InputStream> response = ask(path, "*/*");
         int status = response.statusCode();
@@ -58,7 +64,7 @@ final class PushgatewayClient {
         throw new CliException(ExitCode.FAILED, message + "\nis " + address + " the URL of a Pushgateway?");
     }
 
-    /** Sends a request and accepts any status. */
+    /** Sends a GET request and returns the response, whatever its status. */
     HttpResponse<InputStream> ask(String path, String accept) throws InterruptedException {
         HttpRequest.Builder request = request(path).timeout(maxWait).header("Accept", accept);
         address.authorization().ifPresent(value -> request.header("Authorization", value));
@@ -97,7 +103,7 @@ final class PushgatewayClient {
         return JvmProxy.adviceForHttp(url).map(advice -> "\n" + advice).orElse("");
     }
 
-    /** The error text in the body of a response. */
+    /** Returns the response's redirect location and the start of its body, for use in an error message. */
     static String excerpt(HttpResponse<InputStream> response) {
         String location = response.headers()
                 .firstValue("Location")

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A response that may take long as a whole but must not stall. It only supports reads of several bytes. Used by one thread.
+ * An input stream that applies a timeout to each read, so that a long download succeeds but a stalled download fails.
+ * Each read runs on a background thread, so callers should read in bulk. Not thread-safe.
  */
 final class ReadTimeoutInputStream extends FilterInputStream {
     private final Duration timeout;

@@ -20,18 +20,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A protobuf scrape. For most series it stores only that they exist; it stores all of those for which the query API omits
- * something. Used by one thread.
+ * An index of the series in a Pushgateway's protobuf scrape. For most series, the index records only that they exist.
+ * It stores a series in full if the series has details that the query API omits, such as exemplars. Not thread-safe.
  */
 final class ScrapeIndex {
-    /** The index without a scrape. */
+    /** Returns an empty index, for use when the scrape failed. */
     static ScrapeIndex empty() {
         return new ScrapeIndex();
     }
 
     private record Series(String family, List<Label> labels) {}
 
-    /** The family by the hash of family name and labels. */
+    /**
+     * The scraped series not yet seen in the query API. Maps the hash of a series' family name and labels to the family
+     * name.
+     */
     private final Map<Long, String> unseen = new HashMap<>();
 
     private final Map<Series, Metric> fuller = new HashMap<>();
@@ -40,7 +43,9 @@ final class ScrapeIndex {
     private ScrapeIndex() {}
 
     /**
-     * @throws IOException also if it is not a protobuf scrape
+     * Builds an index from a scrape response.
+     *
+     * @throws IOException if reading fails or the response is not in protobuf format
      */
     static ScrapeIndex read(InputStream in) throws IOException {
         ScrapeIndex index = new ScrapeIndex();
@@ -54,12 +59,12 @@ final class ScrapeIndex {
         return index;
     }
 
-    /** Marks a series as known from the API. Returns whether the scrape has it, too. */
+    /** Marks a series as seen in the query API, and returns whether the scrape also contains the series. */
     boolean see(String family, List<Label> labels) {
         return unseen.remove(hash(family, labels)) != null;
     }
 
-    /** A series for which the query API omits something. */
+    /** Returns the scraped series if it has details that the query API omits. */
     Optional<Metric> fuller(String family, List<Label> labels) {
         return Optional.ofNullable(fuller.get(new Series(family, labels)));
     }
@@ -68,7 +73,7 @@ final class ScrapeIndex {
         return Optional.ofNullable(units.get(family));
     }
 
-    /** The number of series that were not marked, by family. */
+    /** Counts, per family, the scraped series that were not seen in the query API. */
     Map<String, Long> unseen() {
         Map<String, Long> counts = new TreeMap<>();
         unseen.values().forEach(family -> counts.merge(family, 1L, Long::sum));
@@ -81,7 +86,7 @@ final class ScrapeIndex {
         }
         for (Metric metric : family.getMetricList()) {
             List<Label> labels = labels(metric);
-            // the gateway's own series have no job
+            // The Pushgateway's own series have no job label.
             if (labels.stream().noneMatch(label -> label.name().equals(GroupingKey.JOB))) {
                 continue;
             }

@@ -9,20 +9,20 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * The address of a Pushgateway and its credentials.
+ * The URL, credentials and TLS settings of a Pushgateway to import from.
  *
- * @param base without a slash at the end
- * @param authorization value of the {@code Authorization} header
- * @param tls with authorities other than those of the system
+ * @param base the base URL, without a trailing slash
+ * @param authorization the value of the {@code Authorization} header, if any
+ * @param tls a TLS context with custom CAs, or empty to use the system trust store
  */
 public record SourceAddress(String base, Optional<String> authorization, Optional<SSLContext> tls) {
     private static final String EXPECTED = "expected http://HOST:PORT or https://HOST:PORT, optionally with a path";
 
     /**
-     * Parses the address that the user entered.
+     * Parses a Pushgateway URL entered by the user.
      *
-     * @param url including the path below which the gateway serves
-     * @throws IllegalArgumentException that describes the mistake
+     * @param url the URL, including the Pushgateway's path prefix
+     * @throws IllegalArgumentException if the URL is invalid; the message explains why
      */
     public static SourceAddress of(String url) {
         URI uri;
@@ -46,7 +46,7 @@ public record SourceAddress(String base, Optional<String> authorization, Optiona
         return new SourceAddress(base.replaceAll("/+$", ""), Optional.empty(), Optional.empty());
     }
 
-    /** With basic authentication (RFC 7617). */
+    /** Returns a copy of this address that uses basic auth (RFC 7617). */
     public SourceAddress as(String user, String password) {
         byte[] credentials = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
         return new SourceAddress(
@@ -59,6 +59,6 @@ public record SourceAddress(String base, Optional<String> authorization, Optiona
 
     @Override
     public String toString() {
-        return base; // the password stays out of the message
+        return base; // keeps the password out of messages
     }
 }

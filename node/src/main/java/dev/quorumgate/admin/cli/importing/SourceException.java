@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
-/** The other gateway answers, but not like a Pushgateway. */
+/** Thrown if the import source responds, but not in the Pushgateway's format. */
 final class SourceException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -15,11 +15,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Reads a running Pushgateway: first its scrape, then its query API, group by group. Used by one thread. */
+/**
+ * Reads groups from a running Pushgateway. Scrapes the Pushgateway first, and then streams the groups from its query
+ * API. Not thread-safe.
+ */
 public final class UrlSource implements ImportSource {
     private static final String PROTOBUF = "application/vnd.google.protobuf";
 
-    /** Asks for unescaped names. A gateway that does not know the parameter never escapes names. */
+    /**
+     * The {@code Accept} header for a protobuf scrape with unescaped names. A Pushgateway that does not know the
+     * {@code escaping} parameter never escapes names.
+     */
     private static final String SCRAPE_FORMAT =
             PROTOBUF + ";proto=io.prometheus.client.MetricFamily;encoding=delimited;escaping=allow-utf-8";
 
@@ -38,10 +44,10 @@ public final class UrlSource implements ImportSource {
     }
 
     /**
-     * Connects to a gateway.
+     * Connects to a Pushgateway, and reads its version and telemetry path.
      *
-     * @param timeout for the beginning of each response, and for each pause in it
-     * @throws CliException if it does not answer, or is not a Pushgateway
+     * @param timeout the timeout for connecting, for the response headers, and for each read of a body
+     * @throws CliException if the server does not respond or is not a Pushgateway
      */
     public static UrlSource open(SourceAddress address, Duration timeout) throws InterruptedException {
         UrlSource source = new UrlSource(address, timeout);
@@ -90,7 +96,7 @@ public final class UrlSource implements ImportSource {
     private void takeStatus(Object data) throws SourceException {
         if (data instanceof Map<?, ?> status) {
             version = JsonTrees.string(JsonTrees.map(status, "build_information"), "version");
-            // where the API reports it
+            // Use the configured telemetry path if the API reports it.
             Optional.ofNullable(JsonTrees.map(status, "flags").get("web.telemetry-path"))
                     .filter(path -> path instanceof String text && text.matches("[\\w./%~-]+"))
                     .ifPresent(path -> telemetryPath = path.toString().replaceFirst("^/*", "/"));

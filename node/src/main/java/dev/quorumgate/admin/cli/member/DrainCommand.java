@@ -21,7 +21,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code drain}. */
+/**
+ * The {@code drain} command, which moves clients and leadership away from a node, and can wait until the node is safe
+ * to stop.
+ */
 @Command(
         name = "drain",
         description = {
@@ -36,7 +39,10 @@ import picocli.CommandLine.Parameters;
 public final class DrainCommand extends OnlineCommand {
     private static final long PAUSE_MILLIS = 1000;
 
-    /** An election, or the restart of another member, takes less time. */
+    /**
+     * How long a missing quorum or a failing RPC is treated as temporary. An election or another member's restart takes
+     * less time.
+     */
     private static final Duration BRIEF = Duration.ofSeconds(30);
 
     private static final Set<Status.Code> AGAIN =
@@ -105,7 +111,7 @@ public final class DrainCommand extends OnlineCommand {
                                 .build());
                 lastResponse = System.nanoTime();
                 unanswered = Optional.empty();
-                wasDrained &= reply.getWasDrained(); // later calls find the node drained by the first one
+                wasDrained &= reply.getWasDrained(); // later calls always find the node drained
                 if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
                     throw new CliException(
                             ExitCode.FAILED,
@@ -123,7 +129,7 @@ public final class DrainCommand extends OnlineCommand {
                 if (System.nanoTime() - lastResponse >= BRIEF.toNanos() || isFinal(e)) {
                     throw e;
                 }
-                lastNeeded = System.nanoTime(); // a failed call does not show that the majority is lost
+                lastNeeded = System.nanoTime(); // a failed call does not prove a loss of quorum
                 unanswered = Optional.of(e);
                 endpoints.startOver();
             }

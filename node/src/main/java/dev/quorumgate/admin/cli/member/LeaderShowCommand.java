@@ -10,7 +10,7 @@ import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.proto.admin.StatusRequest;
 import picocli.CommandLine.Command;
 
-/** {@code leader show}. */
+/** The {@code leader show} command, which prints the leader that a quorum has confirmed. */
 @Command(name = "show", description = "Show the leader, after a quorum has confirmed it.")
 public final class LeaderShowCommand extends OnlineCommand {
     @Override

@@ -6,7 +6,7 @@ import dev.quorumgate.admin.cli.base.OnlineCommand;
 import dev.quorumgate.proto.admin.TransferLeadershipRequest;
 import picocli.CommandLine.Command;
 
-/** {@code leader step-down}. */
+/** The {@code leader step-down} command, which makes the leader resign and triggers an election. */
 @Command(
         name = "step-down",
         description = "Make the leader resign, so that the members elect a new one. The same node may win again.")

@@ -10,7 +10,7 @@ import dev.quorumgate.proto.admin.TransferLeadershipRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code leader transfer}. */
+/** The {@code leader transfer} command, which hands leadership to another member. */
 @Command(name = "transfer", description = "Transfer leadership to another member. The cluster keeps accepting pushes.")
 public final class LeaderTransferCommand extends OnlineCommand {
     @Parameters(

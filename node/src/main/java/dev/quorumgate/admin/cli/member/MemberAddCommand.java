@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code member add}. */
+/** The {@code member add} command, which adds a node as a non-voter and optionally promotes it. */
 @Command(
         name = "add",
         description = {
@@ -58,7 +58,9 @@ public final class MemberAddCommand extends MembershipCommand.OfNewNode {
         return ExitCode.DONE;
     }
 
-    /** The cluster refuses to promote the node until it has caught up. */
+    /**
+     * Promotes the new node to voter. Retries, because the cluster rejects the promotion until the node has caught up.
+     */
     private void promote(Endpoints endpoints) throws InterruptedException {
         PromoteMemberRequest request = PromoteMemberRequest.newBuilder()
                 .setName(node.getName())

@@ -7,7 +7,7 @@ import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a new node, such as {@code host4} or {@code n4=host4:9191:9192}. */
+/** Parses the address of a new member, such as {@code host4} or {@code n4=host4:9191:9192}. */
 final class MemberAddressConverter implements ITypeConverter<MemberAddress> {
     static final String LABEL = MemberListParser.FORM;
 
@@ -17,7 +17,7 @@ final class MemberAddressConverter implements ITypeConverter<MemberAddress> {
         if (members.isEmpty() || members.get().all().size() != 1) {
             throw new TypeConversionException("expected " + LABEL + ", got '" + text + "'");
         }
-        // The id depends on the data directory of the node, which only the leader knows.
+        // The peer ID depends on the node's data directory, which only the leader knows.
         return members.get().all().get(0).toMessage().toBuilder().clearPeerId().build();
     }
 }

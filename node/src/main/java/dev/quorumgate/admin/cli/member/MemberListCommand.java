@@ -12,7 +12,7 @@ import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.proto.admin.StatusRequest;
 import picocli.CommandLine.Command;
 
-/** {@code member list}. */
+/** The {@code member list} command, which lists the members and the nodes waiting to join. */
 @Command(name = "list", description = "List the members, their addresses, and nodes waiting to be added.")
 public final class MemberListCommand extends OnlineCommand {
     @Override

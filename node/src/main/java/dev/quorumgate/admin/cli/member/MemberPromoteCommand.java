@@ -6,7 +6,7 @@ import dev.quorumgate.proto.admin.PromoteMemberRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code member promote}. */
+/** The {@code member promote} command, which turns a non-voter into a voter. */
 @Command(name = "promote", description = "Promote a non-voter that has caught up to voter.")
 public final class MemberPromoteCommand extends MembershipCommand {
     @Parameters(paramLabel = "NAME", description = "The member.")

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code member remove}. */
+/** The {@code member remove} command, which removes a member from the cluster. */
 @Command(
         name = "remove",
         description =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code member replace}. */
+/** The {@code member replace} command, which replaces a member with a joining node. */
 @Command(
         name = "replace",
         description = {
@@ -48,7 +48,7 @@ public final class MemberReplaceCommand extends MembershipCommand.OfNewNode {
                             .build())));
         } catch (StatusRuntimeException e) {
             Status.Code code = e.getStatus().getCode();
-            // The steps are quick, so a leader may fail in the middle before it has reported the first one.
+            // The steps are quick, so the leader may fail midway before it has reported any progress.
             if (hasBegun() || code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
                 say("if the replacement is incomplete, run the same command again to finish it");
             }
@@ -57,7 +57,7 @@ public final class MemberReplaceCommand extends MembershipCommand.OfNewNode {
         return ExitCode.DONE;
     }
 
-    /** The addresses of the member in the current configuration. */
+    /** Returns the named member's addresses from the current cluster configuration. */
     private static MemberAddress addressOf(String name, Endpoints endpoints) {
         return endpoints.stub().status(StatusRequest.getDefaultInstance()).getMembersList().stream()
                 .map(row -> row.getReport().getMember())

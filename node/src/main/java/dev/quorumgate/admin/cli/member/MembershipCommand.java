@@ -15,7 +15,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The common part of the commands that change the members. */
+/** Base class for the commands that change cluster membership. */
 abstract class MembershipCommand extends OnlineCommand {
     private static final Duration CATCHING_UP = Duration.ofMinutes(10);
 
@@ -46,10 +46,13 @@ abstract class MembershipCommand extends OnlineCommand {
     }
 
     private String state(boolean isNothingToDo) {
-        return isNothingToDo ? "nothing to do" : force.isDryRun() ? "would be done" : "done";
+        if (isNothingToDo) {
+            return "nothing to do";
+        }
+        return force.isDryRun() ? "would be done" : "done";
     }
 
-    /** The verbs that add a node, which has to be running. */
+    /** Base class for the commands that add a node to the cluster. The new node must be running. */
     abstract static class OfNewNode extends MembershipCommand {
         @Option(
                 names = "--wait",
@@ -61,7 +64,10 @@ abstract class MembershipCommand extends OnlineCommand {
         private boolean hasBegun;
         private boolean hasWarned;
 
-        /** Catching up takes time. The leader cancels the change if the node receives nothing. */
+        /**
+         * Extends the timeout so that the new node can catch up. The leader cancels the change if the node receives no
+         * data.
+         */
         @Override
         protected Duration maxWait() {
             return force().isDryRun() ? timeout() : waitForNode().plus(CATCHING_UP);
@@ -71,7 +77,7 @@ abstract class MembershipCommand extends OnlineCommand {
             return wait.orElse(timeout());
         }
 
-        /** Prints the progress, and returns the last message. */
+        /** Prints the progress of a membership change, and returns the last progress message. */
         final MemberProgress follow(Iterator<MemberProgress> messages) {
             MemberProgress last = MemberProgress.getDefaultInstance();
             String printed = "";
@@ -94,7 +100,7 @@ abstract class MembershipCommand extends OnlineCommand {
             return last.toBuilder().setStartCommand(startCommand).build();
         }
 
-        /** Whether a change of the members was in progress at the latest message. */
+        /** Returns whether the leader has reported that the membership change started. */
         final boolean hasBegun() {
             return hasBegun;
         }

@@ -7,7 +7,7 @@ import dev.quorumgate.proto.admin.SetDrainedRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code undrain}. */
+/** The {@code undrain} command, which returns a drained node to service. */
 @Command(name = "undrain", description = "Return a drained node to service, and revoke its permission to stop.")
 public final class UndrainCommand extends OnlineCommand {
     @Parameters(paramLabel = "NAME", description = "The node.")

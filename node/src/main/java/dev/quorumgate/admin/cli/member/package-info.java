@@ -1,4 +1,4 @@
-/** The commands that change members, transfer leadership and drain nodes. */
+/** The CLI commands that change cluster membership, transfer leadership and drain nodes. */
 @NullMarked
 package dev.quorumgate.admin.cli.member;
 

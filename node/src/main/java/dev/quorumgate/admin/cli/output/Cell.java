@@ -9,22 +9,22 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value, for programs and for people.
+ * A value in a {@link Report}, in both machine-readable and human-readable form.
  *
- * @param data a {@link String}, {@link Number}, {@link Boolean}, {@link java.util.List} or {@link java.util.Map} of these;
- *     null for nothing
- * @param text for people
+ * @param data the value for JSON and YAML output: a {@link String}, {@link Number} or {@link Boolean}, a
+ *     {@link java.util.List} or {@link java.util.Map} of these, or null if the cell is empty
+ * @param text the text for table output
  */
 public record Cell(@Nullable Object data, String text, CellStyle mood) {
     private static final String NOTHING = "-";
 
-    /** A value with the same form for both. */
+    /** Returns a cell that displays the value's string form, or a dash if that string is empty. */
     public static Cell of(Object data) {
         String text = data.toString();
         return new Cell(data, text.isEmpty() ? NOTHING : text, CellStyle.PLAIN);
     }
 
-    /** A value with a separate text for people. */
+    /** Returns a cell with a separate display text for table output. */
     public static Cell of(Object data, String text) {
         return new Cell(data, text, CellStyle.PLAIN);
     }
@@ -37,27 +37,30 @@ public record Cell(@Nullable Object data, String text, CellStyle mood) {
         return new Cell(null, NOTHING, CellStyle.PLAIN);
     }
 
-    /** A number; nothing if it is negative. */
+    /** Returns a cell for a count, or an empty cell if the count is negative. */
     public static Cell count(long number) {
         return number < 0 ? nothing() : of(number);
     }
 
-    /** A number; nothing if it is negative. */
+    /** Returns a cell for a duration in milliseconds, or an empty cell if the duration is negative. */
     public static Cell millis(long millis) {
         return millis < 0 ? nothing() : of(millis, describe(Duration.ofMillis(millis)));
     }
 
-    /** A number; nothing if it is negative. */
+    /** Returns a cell for a size in bytes, or an empty cell if the size is negative. */
     public static Cell bytes(long bytes) {
         return bytes < 0 ? nothing() : of(bytes, ByteCount.formatPrecisely(bytes));
     }
 
-    /** A state hash or the like. */
+    /** Returns a cell that shows a 64-bit hash in hexadecimal. */
     public static Cell hash(long hash) {
         return of(String.format("%016x", hash));
     }
 
-    /** A time, shown to people as an age; nothing if it is 0, the beginning of Unix time. */
+    /**
+     * Returns a cell for a timestamp, which tables show relative to {@code now}. Returns an empty cell for the Unix
+     * epoch.
+     */
     public static Cell time(Instant time, Instant now) {
         if (time.equals(Instant.EPOCH)) {
             return nothing();
@@ -71,7 +74,7 @@ public record Cell(@Nullable Object data, String text, CellStyle mood) {
         return new Cell(data, text, other);
     }
 
-    /** A duration in its two largest units, such as {@code 3m 20s}. */
+    /** Formats a duration with at most two units, such as {@code 3m 20s}. */
     public static String describe(Duration time) {
         if (time.toMillis() < 1000) {
             return time.toMillis() + "ms";

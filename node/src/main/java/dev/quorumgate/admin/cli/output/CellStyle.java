@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.output;
 
-/** Whether the value of a cell is good or bad; a colour on a terminal. */
+/** The severity of a cell's value, which a terminal shows as a color. */
 public enum CellStyle {
     PLAIN(""),
     GOOD("32"),

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The format of a report. */
+/** The formats in which the CLI can print a {@link Report}. */
 public enum OutputFormat {
     TABLE {
         @Override
@@ -27,7 +27,7 @@ public enum OutputFormat {
         }
     };
 
-    /** The report as text, with a line feed at the end. */
+    /** Renders the report as text with a trailing newline. */
     public abstract String write(Report report, boolean isColoured);
 
     private static Map<String, @Nullable Object> tree(Report report) {

@@ -8,22 +8,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of a command: single facts, then tables. Programs get the same tree as JSON or YAML. There, a fact is a key at
- * the top level, and a table is a list of objects.
+ * The output of a CLI command: key-value fields, followed by tables. In JSON and YAML, each field is a top-level key,
+ * and each table is a list of objects.
  */
 public final class Report {
     private final List<Fact> facts = new ArrayList<>();
     private final List<Section> sections = new ArrayList<>();
 
     /**
-     * A fact.
+     * A top-level key-value pair of a report.
      *
-     * @param key for programs: snake_case
-     * @param label for people
+     * @param key the snake_case key in JSON and YAML output
+     * @param label the human-readable name in table output
      */
     record Fact(String key, String label, Cell value) {}
 
-    /** A table, built row by row. */
+    /** A table within a report, built row by row. */
     public static final class Section {
         final String key;
         final List<Column> columns = new ArrayList<>();
@@ -59,14 +59,17 @@ public final class Report {
             return this;
         }
 
-        /** Adds fields that only JSON and YAML have, after all columns. */
+        /**
+         * Adds columns that appear only in JSON and YAML output. Must be called after all other columns have been
+         * added.
+         */
         public Section fields(String... keys) {
             Stream.of(keys).forEach(this::column);
             fields += keys.length;
             return this;
         }
 
-        /** Returns the section without its {@link #fields}. */
+        /** Returns a copy of this table without the columns that appear only in JSON and YAML output. */
         Section forPeople() {
             Section shown = new Section(key);
             shown.columns.addAll(columns.subList(0, columns.size() - fields));
@@ -83,7 +86,10 @@ public final class Report {
             return this;
         }
 
-        /** Gives the last row further fields for JSON and YAML. Its cells win over those with the same keys. */
+        /**
+         * Adds fields to the last row, for JSON and YAML output only. The row's cells take precedence over fields with
+         * the same key.
+         */
         public Section further(Map<String, @Nullable Object> values) {
             furtherByRow.put(rows.size() - 1, values);
             return this;
@@ -96,7 +102,7 @@ public final class Report {
 
     record Column(String key, String header, boolean isNumber) {}
 
-    /** Adds a fact. Its label is the key with spaces. */
+    /** Adds a top-level field, whose label is the key with underscores replaced by spaces. */
     public Report fact(String key, Cell value) {
         return fact(key, key.replace('_', ' '), value);
     }
@@ -106,7 +112,11 @@ public final class Report {
         return this;
     }
 
-    /** Begins a table. {@code key} is the plural name of its rows. */
+    /**
+     * Adds an empty table to the report, and returns the table.
+     *
+     * @param key the table's key in JSON and YAML output, a plural noun such as {@code members}
+     */
     public Section section(String key) {
         Section section = new Section(key);
         sections.add(section);
@@ -114,10 +124,11 @@ public final class Report {
     }
 
     /**
-     * Rewrites the tables so that they fit a terminal. After that, the report is only good for {@link OutputFormat#TABLE}.
+     * Narrows the tables to fit the terminal width. Afterwards, the report is suitable only for
+     * {@link OutputFormat#TABLE}.
      *
-     * @param optional keys of the columns that may be left out, the least important one first
-     * @return the headers of the columns that were left out although they have values
+     * @param optional the keys of the columns that may be omitted, least important first
+     * @return the headers of the non-empty columns that were omitted
      */
     public List<String> fitTo(int width, List<String> optional) {
         TableFitter fitter = new TableFitter(width, optional);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a report for people: a line for each fact, then the tables. */
+/** Renders a report as human-readable text: one line per field, followed by the tables. */
 final class Table {
     static final String GAP = "  ";
 
@@ -22,7 +22,7 @@ final class Table {
             text.append(fact.label())
                     .append(" ".repeat(labels - width(fact.label())))
                     .append(GAP);
-            // Further lines are indented, so that they cannot be mistaken for other facts.
+            // Indent continuation lines, so that they cannot be mistaken for other fields.
             text.append(Stream.of(fact.value().text().split("\n", -1))
                     .map(line -> painted(Cell.of(line, line).in(fact.value().mood()), isColoured))
                     .collect(Collectors.joining("\n" + " ".repeat(labels) + GAP, "", "\n")));
@@ -73,7 +73,10 @@ final class Table {
         return isColoured ? cell.mood().paint(shown(cell)) : shown(cell);
     }
 
-    /** Texts from nodes and clients may contain anything, but must not control the terminal. */
+    /**
+     * Returns the cell's text with control characters escaped. Text from nodes and clients is untrusted, and must not
+     * control the terminal.
+     */
     static String shown(Cell cell) {
         return ControlCharacters.escape(cell.text()).replace("\n", "\\n").replace("\t", "\\t");
     }

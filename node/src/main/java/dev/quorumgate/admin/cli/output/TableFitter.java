@@ -3,9 +3,11 @@ package dev.quorumgate.admin.cli.output;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Narrows tables to the width of a terminal. It leaves out optional columns, and wraps cells, so that no name is cut. */
+/**
+ * Narrows tables to the terminal width by omitting optional columns and wrapping cells, so that no name is truncated.
+ */
 final class TableFitter {
-    /** A narrower column of wrapped text is hard to read. */
+    /** The minimum width of a wrapped column. Narrower columns are hard to read. */
     private static final int WRAPPED_MIN = 24;
 
     private final int width;
@@ -53,7 +55,7 @@ final class TableFitter {
         section.rows.forEach(row -> row.remove(column));
     }
 
-    /** A single row has room for all its columns, one below the other. */
+    /** Converts a single-row table into a list of header-value pairs, so that no column has to be omitted. */
     private static Report.Section transposed(Report.Section section) {
         Report.Section pairs = new Report.Section(section.key).column("field").column("value");
         for (int i = 0; i < section.columns.size(); i++) {
@@ -64,7 +66,9 @@ final class TableFitter {
         return pairs;
     }
 
-    /** The first column names the row, so it gets more room. */
+    /**
+     * Returns the narrowest readable width of each column. The first column identifies the row, so it gets more space.
+     */
     private List<Integer> readableWidths(Report.Section section) {
         List<Integer> widths = Table.widths(section);
         for (int i = 0; i < widths.size(); i++) {
@@ -105,7 +109,7 @@ final class TableFitter {
         return narrow;
     }
 
-    /** Ends at a space or after a comma, if there is one. */
+    /** Returns the prefix of {@code text} that fits on one line, breaking at a space or after a comma if possible. */
     private static String firstLine(String text, int columns) {
         if (Table.width(text) <= columns) {
             return text;

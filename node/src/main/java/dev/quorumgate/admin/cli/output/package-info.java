@@ -1,6 +1,4 @@
-/**
- * The output of commands: a {@link dev.quorumgate.admin.cli.output.Report}, written as a table, as JSON or as YAML.
- */
+/** Renders the output of CLI commands, a {@link dev.quorumgate.admin.cli.output.Report}, as a table, JSON or YAML. */
 @NullMarked
 package dev.quorumgate.admin.cli.output;
 

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code rules apply}. */
+/** The {@code rules apply} command, which replaces the cluster's rules with the contents of a file. */
 @Command(
         name = "apply",
         description = {
@@ -56,7 +56,7 @@ public final class RulesApplyCommand extends RulesFileCommand {
         ApplyRulesReply preview = send(file(), request.setDryRun(true), ifVersion());
         boolean needsYesFlag = preview.getNeedsConfirmation();
         if (needsYesFlag || risks(preview, text).isEmpty()) {
-            return apply(text); // without the version, which clusters before log format 8 reject
+            return apply(text); // omits the version, which needs log format 8
         }
         if (!confirm(prompt, file(), preview, text)) {
             say("nothing was changed; to add a rule to the existing ones, use 'rules edit'");

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import picocli.CommandLine.Option;
 
-/** A command that sends a rules document to the cluster, and shows its effects. */
+/** Base class for the commands that send a rules document to the cluster and show its effects. */
 abstract class RulesChangeCommand extends ClusterCommand {
     private static final int CONTEXT_LINES = 3;
 
@@ -38,7 +38,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
         return timeout().plus(STEPS);
     }
 
-    /** Gives a document the same line ends from every editor. */
+    /** Converts line endings to LF, so that the rules text does not depend on the editor. */
     static String normalize(String text) {
         return text.replaceAll("\r\n?", "\n");
     }
@@ -48,10 +48,11 @@ abstract class RulesChangeCommand extends ClusterCommand {
     }
 
     /**
-     * Sends a document. If it is invalid, prints the errors and throws with {@link ExitCode#USAGE}.
+     * Sends a rules document to the cluster. If the document is invalid, prints the errors and throws with
+     * {@link ExitCode#USAGE}.
      *
-     * @param file the name of the document in error messages
-     * @param version the version that the current rules must have, if any
+     * @param file the document's name in error messages
+     * @param version the version that the cluster's current rules must have, or empty to accept any version
      */
     final ApplyRulesReply send(String file, ApplyRulesRequest.Builder request, OptionalLong version) throws Exception {
         ApplyRulesReply reply = withEndpoints(endpoints -> version.isEmpty()
@@ -73,7 +74,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
         reply.getWarningsList().forEach(warning -> say("warning: " + warning));
     }
 
-    /** Returns the effects that need a confirmation, as phrases that continue "these rules". */
+    /** Returns the effects that need confirmation, as phrases that complete the sentence "These rules …". */
     static List<String> risks(ApplyRulesReply preview, String text) {
         List<String> risks = new ArrayList<>();
         if (preview.getNeedsConfirmation()) {
@@ -91,7 +92,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
         return risks;
     }
 
-    /** Shows the changed lines and their effects on stderr, and asks whether to apply them. */
+    /** Prints the rules diff and its effects to stderr, and asks the user whether to apply the change. */
     final boolean confirm(Prompt prompt, String file, ApplyRulesReply preview, String text) throws IOException {
         say(diff(preview, file, text) + "\n");
         err().print(OutputFormat.TABLE.write(RulesEffects.addTo(new Report(), preview, limit), false));
@@ -103,7 +104,10 @@ abstract class RulesChangeCommand extends ClusterCommand {
                 false);
     }
 
-    /** Shows the result of a confirmed change. A table would repeat what {@link #confirm} has shown. */
+    /**
+     * Prints the result of a confirmed change. Table output gets only a short message, because {@link #confirm} has
+     * already shown the effects.
+     */
     final void showConfirmed(ApplyRulesReply reply, String text) {
         if (format() == OutputFormat.TABLE) {
             say("the rules were applied");

@@ -8,7 +8,7 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import picocli.CommandLine.Command;
 
-/** {@code rules diff}. */
+/** The {@code rules diff} command, which compares a file with the cluster's rules and previews its effects. */
 @Command(
         name = "diff",
         description = "Compare a file with the rules of the cluster, and show which groups it would affect.")

@@ -74,7 +74,7 @@ final class RulesDraftFile implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        // An editor can outlive the signal that ends this process, and save the file later.
+        // The editor can outlive the signal that terminates this process, and save the file later.
         if (!isClosed && (isEditorRunning || !deleteIfUnchanged())) {
             messages.accept("your edits are saved in " + file
                     + "\nto continue, run 'rules edit' again, and copy them from that file");

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code rules edit}. */
+/** The {@code rules edit} command, which opens the cluster's rules in an editor and applies the result. */
 @Command(
         name = "edit",
         description = {
@@ -53,7 +53,10 @@ public final class RulesEditCommand extends RulesChangeCommand {
         }
     }
 
-    /** Returns an exit code if another edit could solve the problem, and throws otherwise. */
+    /**
+     * Validates, confirms and applies the edited rules. A failure that another edit could fix is returned as an exit
+     * code; any other failure is thrown.
+     */
     private ExitCode submit(RulesDraftFile draft, OptionalLong version, Optional<Prompt> prompt) throws Exception {
         String text = draft.text();
         ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);

@@ -4,11 +4,15 @@ import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 
-/** The tables that show what a rules document matches and changes. */
+/** Builds the tables that show which groups a rules document matches and affects. */
 final class RulesEffects {
     private RulesEffects() {}
 
-    /** @param limit the number of groups to list for each effect */
+    /**
+     * Adds the tables of rules, schedules, effects and affected groups to the report.
+     *
+     * @param limit the maximum number of groups to list per effect
+     */
     static Report addTo(Report report, ApplyRulesReply reply, int limit) {
         Report.Section rules = report.section("rules")
                 .number("rule")

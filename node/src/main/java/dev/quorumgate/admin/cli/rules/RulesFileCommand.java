@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A command that reads the new rules from a file or from stdin. */
+/** Base class for the commands that read a rules document from a file or stdin. */
 abstract class RulesFileCommand extends RulesChangeCommand {
     @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for stdin. See docs/rules.md.")
     private String file = "";

@@ -10,14 +10,14 @@ import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.proto.admin.GetRulesRequest;
 import picocli.CommandLine.Command;
 
-/** {@code rules get}. */
+/** The {@code rules get} command, which prints the cluster's current rules. */
 @Command(name = "get", description = "Print the rules as they were applied, with their comments.")
 public final class RulesGetCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         GetRulesReply reply = endpoints.stub().getRules(GetRulesRequest.getDefaultInstance());
         if (format() == OutputFormat.TABLE) {
-            out().print(reply.getText()); // YAML allows no escape codes
+            out().print(reply.getText()); // valid YAML has no terminal escape codes
         } else {
             show(new Report().fact("version", Cell.of(reply.getVersion())).fact("text", Cell.of(reply.getText())));
         }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code alarm clear}. */
+/** The {@code alarm clear} command, which rechecks alarms and clears each alarm whose cause is resolved. */
 @Command(
         name = "clear",
         description = {

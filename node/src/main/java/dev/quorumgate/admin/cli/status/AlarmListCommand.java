@@ -12,7 +12,7 @@ import dev.quorumgate.proto.admin.ListAlarmsReply;
 import dev.quorumgate.proto.admin.ListAlarmsRequest;
 import picocli.CommandLine.Command;
 
-/** {@code alarm list}. */
+/** The {@code alarm list} command, which lists the active alarms of all members. */
 @Command(name = "list", description = "List the alarms of all members.")
 public final class AlarmListCommand extends OnlineCommand {
     @Override

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code health}: checks whether the cluster can store something, and whether it reaches each member. */
+/**
+ * The {@code health} command, which checks that the cluster can commit a log entry and that every member applies the
+ * entry.
+ */
 @Command(
         name = "health",
         description = {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** {@code status}: shows the cluster on one screen. */
+/** The {@code status} command, which summarizes the cluster's members, leader and alarms. */
 @Command(name = "status", description = "Show the members, the leader and the alarms. Also works without a leader.")
 public final class StatusCommand extends OnlineCommand {
 

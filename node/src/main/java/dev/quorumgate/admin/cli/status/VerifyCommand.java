@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code verify}: checks whether all members store the same data. */
+/** The {@code verify} command, which checks that all members store the same data. */
 @Command(
         name = "verify",
         description = {

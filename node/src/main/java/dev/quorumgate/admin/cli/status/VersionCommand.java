@@ -9,7 +9,9 @@ import dev.quorumgate.gateway.telemetry.BuildInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code version}: the version of this program. {@code status} shows those of the nodes. */
+/**
+ * The {@code version} command, which prints the CLI's version. The {@code status} command shows the nodes' versions.
+ */
 @Command(name = "version", description = "Show the version, the source revision and the Java version.")
 public final class VersionCommand extends CliCommand {
     @Option(names = "--short", description = "Show only the version.")

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A certificate authority in a directory: {@code ca.crt} and {@code ca.key}. */
+/** A certificate authority (CA), stored in a directory as {@code ca.crt} and {@code ca.key}. */
 final class CertificateAuthority {
     static final String KEY = "ca.key";
     static final int DAYS = 3650;
@@ -36,7 +36,7 @@ final class CertificateAuthority {
         this.key = key;
     }
 
-    /** Whether the directory has any part of an authority. */
+    /** Returns whether the directory contains a CA certificate or a CA key. */
     static boolean existsIn(Path directory) {
         return Stream.of(PemFiles.CA_CERTS, KEY)
                 .anyMatch(name -> Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS));
@@ -79,7 +79,7 @@ final class CertificateAuthority {
         return certificate;
     }
 
-    /** All of {@code ca.crt}, which has a second authority while one replaces the other. */
+    /** Returns all certificates in {@code ca.crt}. The file contains two CAs during a CA rotation. */
     List<X509Certificate> trusted() {
         return trusted;
     }
@@ -88,7 +88,7 @@ final class CertificateAuthority {
         return certificate.getNotAfter().toInstant();
     }
 
-    /** Keeps the name and the key, and never shortens the validity. */
+    /** Renews the CA certificate with the same name and key. Never shortens the validity period. */
     CertificateAuthority extendTo(Instant end) throws IOException, GeneralSecurityException {
         if (!hasSigned(certificate)) {
             throw new CliException(
@@ -102,7 +102,7 @@ final class CertificateAuthority {
         return open(directory);
     }
 
-    /** No certificate outlasts the authority, so the alerts about certificates also cover its end. */
+    /** Issues a certificate that expires no later than the CA, so that certificate expiry alerts also cover the CA. */
     X509Certificate sign(CertificateSubject subject, PublicKey subjectKey, Instant end)
             throws IOException, GeneralSecurityException {
         if (end().isBefore(Instant.now())) {

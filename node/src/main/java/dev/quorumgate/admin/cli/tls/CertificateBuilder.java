@@ -40,7 +40,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** Builds certificates. Bouncy Castle encodes them, and the JDK does the cryptography, so no security provider is added. */
 final class CertificateBuilder {
-    /** A machine whose clock is behind must accept a new certificate too. */
+    /** How far a new certificate is backdated, so that a machine whose clock is behind also accepts it. */
     private static final Duration BACKDATING = Duration.ofHours(1);
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -53,7 +53,10 @@ final class CertificateBuilder {
         return generator.generateKeyPair();
     }
 
-    /** Each authority has its own name, so that an error shows which one has signed a certificate. */
+    /**
+     * Creates a self-signed CA certificate. The name has a random suffix, so that error messages show which CA signed a
+     * certificate.
+     */
     static X509Certificate ca(KeyPair keys, Instant end) throws IOException, GeneralSecurityException {
         X500Name name = commonName("Quorumgate authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         return sign(
@@ -67,7 +70,7 @@ final class CertificateBuilder {
                 keys.getPrivate());
     }
 
-    /** The same authority with another end. The old and the new certificate verify the same signatures. */
+    /** Reissues a CA certificate with a new expiry time. The old and new certificates verify the same signatures. */
     static X509Certificate extended(X509Certificate ca, PrivateKey key, Instant end)
             throws IOException, GeneralSecurityException {
         X509CertificateHolder old = new JcaX509CertificateHolder(ca);
@@ -110,7 +113,10 @@ final class CertificateBuilder {
         return new GeneralName(name.contains("@") ? GeneralName.rfc822Name : GeneralName.dNSName, name);
     }
 
-    /** A long host name is cut. Clients compare it with the alternative names. */
+    /**
+     * Builds an X.500 name, truncating the common name if it is too long. Clients verify the host name against the
+     * subject alternative names instead.
+     */
     private static X500Name commonName(String name) {
         return new X500NameBuilder()
                 .addRDN(BCStyle.CN, name.substring(0, Math.min(name.length(), CertificateSubject.COMMON_NAME_MAX)))

@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 
-/** What a certificate is for. */
+/** The kind of entity that a certificate identifies: a CA, a node or an operator. */
 enum CertificateRole {
     AUTHORITY,
     NODE,

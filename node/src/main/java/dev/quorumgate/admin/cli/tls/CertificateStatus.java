@@ -1,6 +1,9 @@
 package dev.quorumgate.admin.cli.tls;
 
-/** What a command has done with a certificate, or has found. */
+/**
+ * The status that a {@code tls} command prints for a certificate: either the action taken or the certificate's
+ * validity.
+ */
 enum CertificateStatus {
     CREATED,
     RENEWED,

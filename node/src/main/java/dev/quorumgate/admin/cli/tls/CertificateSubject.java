@@ -14,23 +14,26 @@ import java.util.stream.Stream;
 /**
  * The node or operator that a certificate identifies.
  *
- * @param name the common name, and the name of the directory with its files
- * @param alternativeNames host names, IP addresses and e-mail addresses
+ * @param name the common name, which is also the name of the subject's certificate directory
+ * @param alternativeNames the subject alternative names: host names, IP addresses and email addresses
  */
 record CertificateSubject(CertificateRole role, String name, List<String> alternativeNames) {
-    /** The limit of RFC 5280. */
+    /** The maximum length of a common name, according to RFC 5280. */
     static final int COMMON_NAME_MAX = 64;
 
     private static final int HOST_MAX = 253;
     private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 
-    /** A name of only digits and dots is a mistyped address. */
+    /** Matches a host name. A name of only digits and dots is excluded, because it is a mistyped IP address. */
     private static final Pattern HOST = Pattern.compile("(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*");
 
     private static final Pattern ADDRESS = Pattern.compile("[0-9A-Fa-f:.]+");
     private static final Pattern OPERATOR = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*(@[A-Za-z0-9.-]+)?");
 
-    /** The shipped load balancers verify the first of these, because nginx has one name for all its upstream servers. */
+    /**
+     * The alternative names in every node certificate. The bundled load balancer configurations verify
+     * {@code quorumgate}, because nginx uses one name for all upstream servers.
+     */
     private static final List<String> OF_EVERY_NODE = List.of("quorumgate", "localhost", "127.0.0.1", "::1");
 
     CertificateSubject {
@@ -51,7 +54,10 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
                 .with(OF_EVERY_NODE);
     }
 
-    /** The name is also an alternative name if it can be one, because {@code client_allowed_sans} reads only those. */
+    /**
+     * Returns the subject for an operator. If possible, the name is also added as an alternative name, because
+     * {@code client_allowed_sans} ignores the common name.
+     */
     static CertificateSubject operator(String name) {
         if (name.length() > COMMON_NAME_MAX || !OPERATOR.matcher(name).matches()) {
             throw new CliException(

@@ -15,11 +15,11 @@ import java.util.List;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
 
-/** Writes PEM files. A reader, also after a crash, never sees a part of one. */
+/** Writes PEM files atomically, so that a reader never sees a partial file, even after a crash. */
 final class PemOutput {
     private PemOutput() {}
 
-    /** Fails if the file exists. */
+    /** Writes a private key to a new file that only its owner can access. Fails if the file exists. */
     static void createKey(Path file, PrivateKey key) throws IOException {
         write(file, block("PRIVATE KEY", key.getEncoded()), "rw-------");
     }
@@ -49,7 +49,7 @@ final class PemOutput {
             }
             Files.createDirectories(directory);
         }
-        Path unfinished = Files.createTempFile(directory, ".", ".tmp"); // it has the mode 0600
+        Path unfinished = Files.createTempFile(directory, ".", ".tmp"); // created with mode 0600
         try {
             Files.writeString(unfinished, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(mode));

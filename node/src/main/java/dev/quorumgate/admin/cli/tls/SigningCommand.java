@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The base of the commands that sign certificates of nodes and operators. */
+/** Base class for the commands that sign node and operator certificates. */
 abstract class SigningCommand extends TlsCommand {
     @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
     private int days = 365;

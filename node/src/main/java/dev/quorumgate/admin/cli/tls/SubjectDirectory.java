@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The directory of a node or operator, below that of the authority. A new certificate keeps the key, so a running node can
- * use every mix of old and new files while they are copied.
+ * The certificate directory of one node or operator, inside the CA directory. A renewal keeps the key, so a running
+ * node can use any mix of old and new files while they are being copied.
  */
 record SubjectDirectory(String name, Path path) {
     static SubjectDirectory in(Path parent, String name) {
@@ -40,7 +40,10 @@ record SubjectDirectory(String name, Path path) {
         return PemFiles.certificates(files().certificate()).get(0);
     }
 
-    /** Creates what is missing. An existing certificate keeps its names, and stays if it is valid and has all the wanted ones. */
+    /**
+     * Creates the key and certificate if they are missing. An existing certificate is kept if it is valid and has all
+     * requested names; otherwise it is reissued with both its old names and the requested names.
+     */
     CertificateStatus issue(CertificateAuthority ca, CertificateSubject wanted, Instant end)
             throws IOException, GeneralSecurityException {
         if (!hasCertificate()) {
@@ -58,7 +61,7 @@ record SubjectDirectory(String name, Path path) {
         if (!Files.exists(files().key())) {
             return create(ca, subject, end);
         }
-        PemFiles.credentials(files().certificate(), files().key()); // fails if they are no pair
+        PemFiles.credentials(files().certificate(), files().key()); // fails if the key does not match
         boolean isCurrent = subject.equals(before)
                 && ca.hasSigned(old)
                 && old.getNotAfter().toInstant().isAfter(Instant.now());
@@ -66,7 +69,10 @@ record SubjectDirectory(String name, Path path) {
         return isCurrent ? CertificateStatus.UNCHANGED : CertificateStatus.RENEWED;
     }
 
-    /** Needs no private key, which may have been moved to its machine. */
+    /**
+     * Renews the certificate without reading the subject's private key, which may have been moved to the subject's
+     * machine.
+     */
     void renew(CertificateAuthority ca, Instant end) throws IOException, GeneralSecurityException {
         X509Certificate old = certificate();
         write(ca, ca.sign(CertificateSubject.of(name, old), old.getPublicKey(), end));
@@ -81,7 +87,7 @@ record SubjectDirectory(String name, Path path) {
                             + "' has no certificate next to it; restore the certificate, or delete the key");
         }
         KeyPair keys = CertificateBuilder.newKeys();
-        // The key comes last, so that an interrupted command can be repeated.
+        // Write the key last, so that an interrupted command can be retried.
         write(ca, ca.sign(subject, keys.getPublic(), end));
         PemOutput.createKey(files().key(), keys.getPrivate());
         return CertificateStatus.CREATED;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Option;
 
-/** The base of the {@code tls} commands, which work on the directory of an authority. */
+/** Base class for the {@code tls} commands, which operate on a CA directory. */
 abstract class TlsCommand extends CliCommand {
     static final String DAYS_HELP = "Validity period in days. Default: ${DEFAULT-VALUE}.";
 
@@ -28,7 +28,7 @@ abstract class TlsCommand extends CliCommand {
         return Instant.now().plus(Duration.ofDays(days));
     }
 
-    /** Another {@code tls} command for the same directory, as a suggestion. */
+    /** Formats a {@code tls} command line for the same CA directory, to suggest as the user's next step. */
     final String command(String words) {
         return "quorumgate tls " + words
                 + (directory.equals(DEFAULT_DIRECTORY) ? "" : " --dir=" + ShellQuoting.quote(directory.toString()));

@@ -8,7 +8,7 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code tls init}: creates an authority. */
+/** The {@code tls init} command, which creates a CA. */
 @Command(name = "init", description = "Create a certificate authority (CA): ca.crt and ca.key. An existing CA is kept.")
 public final class TlsInitCommand extends TlsCommand {
     @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code tls list}: shows when the certificates in a directory expire. */
+/** The {@code tls list} command, which shows when the certificates in a directory expire. */
 @Command(
         name = "list",
         description = "Show when the CA and its certificates expire. --dir can also be the certificate directory"

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tls node}: creates the certificates of nodes. */
+/** The {@code tls node} command, which creates node certificates. */
 @Command(
         name = "node",
         description = "Create a directory with ca.crt, tls.crt and tls.key for each node. A valid certificate is kept.")

@@ -9,7 +9,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code tls operator}: creates the certificates of operators. */
+/** The {@code tls operator} command, which creates operator certificates. */
 @Command(
         name = "operator",
         description = "Create a directory with ca.crt, tls.crt and tls.key for each operator."

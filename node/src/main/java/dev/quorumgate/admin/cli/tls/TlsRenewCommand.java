@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tls renew}: signs certificates again. */
+/** The {@code tls renew} command, which reissues certificates with the same names and keys. */
 @Command(name = "renew", description = "Renew certificates. They keep their names and keys.")
 public final class TlsRenewCommand extends SigningCommand {
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "A node or operator. Default: all.")
@@ -70,7 +70,10 @@ public final class TlsRenewCommand extends SigningCommand {
                 .toList();
     }
 
-    /** A renewal must not give access to a certificate that never had it. */
+    /**
+     * Rejects a certificate signed by another CA, because a renewal must not grant access that the certificate never
+     * had.
+     */
     private static void requireKnownIssuer(CertificateAuthority ca, SubjectDirectory subject) throws IOException {
         if (!ca.hasSigned(subject.certificate())) {
             throw new CliException(

@@ -1,4 +1,4 @@
-/** The commands that create and renew an authority and the certificates of nodes and operators. */
+/** The CLI commands that create and renew the CA, node and operator certificates. */
 @NullMarked
 package dev.quorumgate.admin.cli.tls;
 
