@@ -18,13 +18,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The TCP sockets that listen beside a running node, as Linux lists them. Trying to bind an address would not show whether the node
- * itself uses it. Sockets are attributed by user, because a sandboxed process cannot read the file descriptors of another.
+ * The listening TCP sockets in a running node's network namespace, as listed in {@code /proc} on Linux. A test bind
+ * cannot show whether the node or another process is using an address. Sockets are attributed by user ID, because a
+ * sandboxed process cannot read another process's file descriptors.
  */
 final class ListeningSockets {
     private static final Pattern USER = Pattern.compile("(?m)^Uid:\\s+(\\d+)");
 
-    /** A row of {@code net/tcp} or {@code net/tcp6} in the state LISTEN, which is 0A. */
+    /** Matches a row of {@code net/tcp} or {@code net/tcp6} in the LISTEN state (0A). */
     private static final Pattern LISTENER = Pattern.compile(
             " *\\d+: (?<host>\\p{XDigit}+):(?<port>\\p{XDigit}+) \\S+ 0A \\S+ \\S+ \\S+ +(?<user>\\d+) .*");
 
@@ -34,7 +35,7 @@ final class ListeningSockets {
     private ListeningSockets() {}
 
     /**
-     * Returns nothing if the node has exited, or is hidden from this process.
+     * Reads the listening sockets, or returns empty if the node has exited or is hidden from this process.
      *
      * @param process the node's directory in {@code /proc}
      */
@@ -56,7 +57,10 @@ final class ListeningSockets {
         }
     }
 
-    /** Whether another user's socket may block the address. An IPv6 wildcard is listed the same whether or not it covers IPv4. */
+    /**
+     * Returns whether another user's socket may conflict with the address. The result is uncertain, because the listing
+     * does not show whether an IPv6 wildcard also covers IPv4.
+     */
     boolean mayBlock(ListenAddress address) {
         return !ofNode.contains(address.resolved()) && ofOthers.stream().anyMatch(address::overlaps);
     }
@@ -72,7 +76,7 @@ final class ListeningSockets {
         }
     }
 
-    /** The kernel prints an address as 32-bit words in the byte order of the processor. */
+    /** Parses a hexadecimal IP address, which the kernel prints as 32-bit words in native byte order. */
     private static String host(String hex) throws UnknownHostException {
         ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
         bytes.asIntBuffer().put(ByteBuffer.wrap(HexFormat.of().parseHex(hex)).asIntBuffer());

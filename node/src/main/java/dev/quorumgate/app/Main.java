@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The entry point of the program. */
+/** The entry point of {@code quorumgate}. Runs either a node or a CLI command, depending on the arguments. */
 public final class Main {
-    /** Commands that may use the libraries of a node, which write logs. */
+    /** The CLI commands that work on data files, and may therefore load server libraries that log. */
     private static final Set<String> WORK_ON_FILES = Set.of("backup", "recover");
 
     private Main() {}
@@ -25,7 +25,7 @@ public final class Main {
     public static void main(String[] all) {
         configureNetty();
         HttpRequests.allowHostHeader();
-        // empty arguments come from unset variables in start scripts, before the flags of a node
+        // Unset variables in startup scripts produce empty arguments before a node's flags.
         List<String> arguments = SubcommandFinder.first(
                 Arrays.stream(all).dropWhile(String::isEmpty).toList());
         if (arguments.isEmpty() && all.length > 0) {
@@ -45,7 +45,7 @@ public final class Main {
             case "--help", "-h" -> help(List.of());
             case "--help-long", "--help-man" -> System.out.print(Cli.usage() + "\n" + ServeCommand.flagsText());
             default -> {
-                // like a Pushgateway, which is started with flags only, or without any arguments
+                // Like the Pushgateway, start a server if there are only flags, or no arguments.
                 if (command.isEmpty()
                         || command.startsWith("@")
                         || (command.startsWith("--") && !SubcommandFinder.isCommonFlag(command))) {
@@ -60,12 +60,12 @@ public final class Main {
         }
     }
 
-    /** gRPC and Ratis each have a copy of Netty, with its own properties. */
+    /** Sets default system properties for both shaded copies of Netty, in gRPC and in Ratis. */
     static void configureNetty() {
         for (String copy : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
             // 512 KiB of buffers for each core, instead of 2 to 4 MiB.
             System.getProperties().putIfAbsent(copy + ".io.netty.allocator.maxOrder", "6");
-            // Netty's events for its buffers would load the flight recorder, even if nothing is recorded.
+            // Netty's buffer events would load Java Flight Recorder even if nothing is being recorded.
             System.getProperties().putIfAbsent(copy + ".io.netty.jfr.enabled", "false");
         }
     }

@@ -94,15 +94,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The composition root: starts the parts of a node in order, and stops them in reverse. Wiring them by hand is verbose, but shows that order.
+ * The composition root: starts a node's components in order, and stops them in reverse order. Manual wiring is verbose,
+ * but makes the order explicit.
  *
- * <p>HTTP listens before replication starts, so that health checks work and requests wait while the log is replayed. It stops before replication,
- * so that requests in progress can still use the log.
+ * <p>The HTTP server starts before replication, so that health checks work and requests wait while the Raft log is
+ * replayed. It also stops before replication, so that in-flight requests can still use the log.
  */
 final class NodeAssembly implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeAssembly.class);
 
-    /** The time that the shipped systemd unit allows for a stop. */
+    /**
+     * How long to wait for a stopping process to release the data directory. Equals the stop timeout of the packaged
+     * systemd unit.
+     */
     static final Duration PREDECESSOR_MAX = Duration.ofSeconds(90);
 
     private static final long READINESS_PAUSE_MILLIS = 500;
@@ -123,10 +127,10 @@ final class NodeAssembly implements Closeable {
     private volatile @Nullable DataDirectory data;
     private volatile String webUrl = "";
 
-    /** Called before anything is closed; does nothing until the node is ready for the first time. */
+    /** Drains the node before any component is closed. A no-op until the node first becomes ready. */
     private volatile Runnable drain = () -> {};
 
-    /** What the node has read from disk. */
+    /** The configuration files and node identity that startup has loaded from disk. */
     private record Storage(
             WebConfigFile webConfig,
             Optional<NodeTls> tls,
@@ -134,7 +138,10 @@ final class NodeAssembly implements Closeable {
             NodeIdentity own,
             Optional<PushgatewayTakeover> takeover) {}
 
-    /** The Raft node and its links to other members. During a takeover, {@code reader} and {@code commands} wait behind {@code gate}. */
+    /**
+     * The Raft node and its connections to other members. During a Pushgateway takeover, {@code gate} delays requests
+     * to {@code reader} and {@code commands}.
+     */
     private record Replication(
             RaftNode node,
             RpcChannels channels,
@@ -146,7 +153,7 @@ final class NodeAssembly implements Closeable {
             StateReader reader,
             CommandLog commands) {}
 
-    /** What later steps need of the servers and their services. */
+    /** The servers and services that later startup steps need. */
     private record Ports(
             HttpServer http,
             NodeAdmin admin,
@@ -155,7 +162,9 @@ final class NodeAssembly implements Closeable {
             Optional<ScheduledBackups> schedule) {}
 
     /**
-     * @param termination stops the process, after a request over HTTP or for a full disk
+     * Creates a node without starting it.
+     *
+     * @param termination shuts down the process on an HTTP request, or when the disk is nearly full
      */
     NodeAssembly(NodeConfig config, Supervisor supervisor, ShutdownHook termination) {
         this.config = config;
@@ -168,7 +177,7 @@ final class NodeAssembly implements Closeable {
     /**
      * Starts the node and waits until it is ready.
      *
-     * @throws IOException if it cannot start; the message says what to do, in one line for each mistake
+     * @throws IOException if the node cannot start; the message has one line per error, with the remedy
      */
     void start() throws IOException, InterruptedException {
         logger.atInfo()
@@ -187,7 +196,10 @@ final class NodeAssembly implements Closeable {
         reportReady(storage, replication, ports);
     }
 
-    /** Reads the configuration files first, so that a mistake in them leaves the data directory untouched. */
+    /**
+     * Opens the configuration files and then the data directory, so that a configuration error leaves the directory
+     * untouched.
+     */
     private Storage openStorage() throws IOException, InterruptedException {
         WebConfigFile webConfig = parts.opened(
                 "web configuration", WebConfigFile.open(config.web().configFile()));
@@ -210,7 +222,7 @@ final class NodeAssembly implements Closeable {
         return new Storage(webConfig, tls, identity, new NodeIdentity(directory, identity), takeover);
     }
 
-    /** Creates the Raft node and starts its watches. Raft itself starts in {@link #joinCluster}. */
+    /** Creates the Raft node and starts its monitors. Raft itself starts in {@link #joinCluster}. */
     private Replication createReplication(Storage storage) throws IOException {
         WebConfigFile webConfig = storage.webConfig();
         Optional<NodeTls> tls = storage.tls();
@@ -250,7 +262,10 @@ final class NodeAssembly implements Closeable {
         return new Replication(node, channels, client, handshake, bootstrap, alarms, gate, reader, commands);
     }
 
-    /** Serves other members, operators and clients. Members need each other's admin ports to form a cluster. */
+    /**
+     * Starts the servers for other members, operators and clients. This precedes bootstrap, because members need each
+     * other's admin ports to form a cluster.
+     */
     private Ports openPorts(Storage storage, Replication replication) throws IOException {
         WebConfigFile webConfig = storage.webConfig();
         Optional<NodeTls> tls = storage.tls();
@@ -294,7 +309,9 @@ final class NodeAssembly implements Closeable {
         return new Ports(http, admin, warmUp, ruleMetrics, schedule);
     }
 
-    /** Starts Raft, and waits until this node can serve reads. That may take until an operator starts or adds other nodes. */
+    /**
+     * Starts Raft, and waits until this node can serve reads. May block until an operator starts or adds other nodes.
+     */
     private void joinCluster(Storage storage, Replication replication, Ports ports)
             throws IOException, InterruptedException {
         Optional<PushgatewayTakeover> takeover = storage.takeover();
@@ -357,8 +374,8 @@ final class NodeAssembly implements Closeable {
     }
 
     /**
-     * Stops cleanly: it reports that it is not ready, load balancers and leadership move to the other nodes, new requests
-     * are refused, and the parts close in reverse order.
+     * Shuts down gracefully. Marks the node as not ready, lets load balancers and leadership move to other nodes, and
+     * then rejects new requests and closes the components in reverse order.
      */
     @Override
     public void close() {
@@ -400,7 +417,10 @@ final class NodeAssembly implements Closeable {
         }
     }
 
-    /** Like {@link #close}, but without time for load balancers, because a disk that fills up does not wait. */
+    /**
+     * Shuts down like {@link #close}, but without waiting for load balancers. Used when there is no time to drain, such
+     * as when the disk is filling up.
+     */
     void closeAtOnce() {
         drain = () -> {};
         close();
@@ -487,7 +507,7 @@ final class NodeAssembly implements Closeable {
                 config.shownFlags().ofNewNodes());
     }
 
-    /** For clients that use the gRPC health service instead of {@code /-/ready}. */
+    /** Periodically publishes readiness to the gRPC health service, for clients that do not use {@code /-/ready}. */
     private SingleThreadExecutor reportHealth(RpcServer rpc) {
         SingleThreadExecutor thread = new SingleThreadExecutor("grpc-health");
         thread.every(
@@ -571,7 +591,7 @@ final class NodeAssembly implements Closeable {
                 admin::survey);
     }
 
-    /** The address for links from the pages of other members. */
+    /** Returns the URL at which the other members' web UIs link to this node. */
     private String webUrl(HttpServer http, Member self) {
         ListenAddress bound = http.addresses().get(0);
         ListenAddress address = bound.isAnywhere() ? new ListenAddress(self.host(), bound.port()) : bound;
@@ -580,7 +600,10 @@ final class NodeAssembly implements Closeable {
                 .orElse(http.scheme() + "://" + address + config.web().routePrefix());
     }
 
-    /** Keeps leadership and requests away from this node, or ends that. Returns the previous state. */
+    /**
+     * Drains or undrains this node, and returns whether it was drained before. Draining moves leadership and requests
+     * to other nodes.
+     */
     private boolean setDrained(boolean drained) {
         boolean before = supervisor.readiness().setDrained(drained);
         condition.askMembers();
@@ -596,13 +619,19 @@ final class NodeAssembly implements Closeable {
         supervisor.readiness().unready(waiting);
     }
 
-    /** The operator must start or add a node next, so {@code systemctl start} has to return. */
+    /**
+     * Reports that startup is waiting for the operator to start or add a node. Also notifies systemd, because
+     * {@code systemctl start} must return first.
+     */
     private void showWaitingForOperator(String waiting) {
         showWaiting(waiting);
         SystemdNotifier.reportStarted(waiting);
     }
 
-    /** The largest request from other nodes and operators, including pushes that only another node accepts. */
+    /**
+     * Returns the maximum request size on the admin port. The limit allows for pushes that exceed this node's body
+     * limit but that another node accepts.
+     */
     private int messageBytesMax() {
         int commandBytesMax = config.push().commandBytesMax();
         int bodyBytesMax = Math.max(2 * commandBytesMax, config.push().bodyBytesMax());
@@ -626,7 +655,7 @@ final class NodeAssembly implements Closeable {
         }
     }
 
-    /** Confirms regularly that this node is current, so that the age of its view is known when the majority is lost. */
+    /** Starts periodic linearizable reads, so that the staleness of the local state view is known if quorum is lost. */
     private static SingleThreadExecutor keepConfirming(RaftNode node, Duration maxStaleness) {
         SingleThreadExecutor thread = new SingleThreadExecutor("freshness");
         thread.every(

@@ -22,15 +22,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code serve --check}: reports what would prevent a node from starting, without starting it. */
+/** Implements {@code serve --check}, which reports the errors that would prevent startup without starting a node. */
 final class Preflight {
-    /** How much is checked. Each scope includes those before it. */
+    /** Selects the checks to run. Each scope includes the preceding scopes. */
     enum Scope {
-        /** The flags, the files that they name, and the permissions. This works while the node runs. */
+        /** Checks the flags, the files that they name, and permissions. Works while the node is running. */
         CONFIG,
-        /** That no other process uses the addresses or the data directory. */
+        /** Also checks that no other process is using the listen addresses or the data directory. */
         ADDRESSES,
-        /** The content of the data directory, and the file of a Pushgateway. This takes about as long as a start. */
+        /**
+         * Also checks the data directory's content and the Pushgateway persistence file. Takes about as long as
+         * startup.
+         */
         ALL
     }
 
@@ -38,16 +41,19 @@ final class Preflight {
         void run() throws IOException, InterruptedException;
     }
 
-    /** The launcher sets this property if the check has the user and the permissions of the systemd service. */
+    /** Set by the launcher if the check runs with the systemd service's user and permissions. */
     private static final boolean IS_SERVICE = Boolean.getBoolean("quorumgate.asService");
 
-    /** The launcher sets this to the process ID of the running service, if the check sees all of its settings. */
+    /**
+     * The running service's process ID, or 0. The launcher sets it only if the check sees all of the service's
+     * settings.
+     */
     private static final long SERVICE_PID = Long.getLong("quorumgate.servicePid", 0);
 
     /**
-     * The findings, one line each.
+     * The errors and warnings that the preflight check found, one line each.
      *
-     * @param warnings settings that do not fail the check, but are probably not meant
+     * @param warnings messages about settings that pass the check, but are probably unintended
      */
     record Result(List<String> problems, List<String> warnings) {}
 
@@ -67,7 +73,8 @@ final class Preflight {
         preflight.checkOverlaps();
         preflight.run(() -> HeapFlagsCheck.requireRoom(config.push()));
         if (scope != Scope.CONFIG) {
-            // first, because a stopping process uses its addresses until it releases the directory
+            // Check the directory first, because a stopping process holds its addresses until it releases the
+            // directory.
             preflight.run(() -> preflight.checkDataDirectory(scope == Scope.ALL));
             preflight.checkAddresses();
         } else if (IS_SERVICE) {
@@ -89,7 +96,7 @@ final class Preflight {
                 .ifPresent(directory -> warnings.add(
                         "--backup.path: '" + directory + "' is not a writable directory, so backups will fail"));
         if (scope == Scope.CONFIG && !IS_SERVICE) {
-            // These are not errors, because the node may run as another user, or on another machine.
+            // Missing permissions are only warnings, because the node may run as another user or on another machine.
             Preflight preflight = new Preflight(config);
             preflight.checkPermissions();
             warnings.addAll(preflight.problems);
@@ -99,7 +106,7 @@ final class Preflight {
         }
     }
 
-    /** With these data directories, the service starts, but without its data. */
+    /** Returns warnings if the systemd service would start without its data when using the given data directory. */
     private static List<String> storageWarnings(Path storage) {
         List<String> warnings = new ArrayList<>();
         if (storage.startsWith("/tmp") || storage.startsWith("/var/tmp")) {
@@ -115,7 +122,10 @@ final class Preflight {
         return warnings;
     }
 
-    /** The service creates this directory at each start, and becomes its owner. */
+    /**
+     * Returns whether the path is in the service's state directory, which systemd creates and assigns to the service
+     * user at each startup.
+     */
     private static boolean isProvidedBySystemd(Path directory) {
         String provided = System.getenv("STATE_DIRECTORY");
         return provided != null && directory.startsWith(provided);
@@ -140,7 +150,10 @@ final class Preflight {
         listeners().forEach(each -> run(() -> BindCheck.requirePermitted(each.flag(), each.address())));
     }
 
-    /** The other checks bind one address at a time, so they cannot find two flags with the same one. */
+    /**
+     * Checks for flags with conflicting listen addresses. The other checks cannot detect them, because they bind one
+     * address at a time.
+     */
     private void checkOverlaps() {
         List<Listener> all = listeners();
         for (int i = 0; i < all.size(); i++) {
@@ -154,7 +167,11 @@ final class Preflight {
         }
     }
 
-    /** A stopped service is exempt: a restart cannot take it down, and the Pushgateway that it replaces may still have the port. */
+    /**
+     * Checks that no other process holds an address that the running service needs after a restart. Skipped for a
+     * stopped service, because a restart cannot cause an outage, and the Pushgateway being replaced may still hold the
+     * port.
+     */
     private void checkOtherProcesses() {
         if (SERVICE_PID != 0) {
             ListeningSockets.read(Path.of("/proc/" + SERVICE_PID))

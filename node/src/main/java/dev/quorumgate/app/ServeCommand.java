@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code quorumgate serve}: runs a node until it is stopped. */
+/** Implements {@code quorumgate serve}, which runs a node until it is stopped. */
 final class ServeCommand {
     private static final Logger logger = LoggerFactory.getLogger(ServeCommand.class);
 
@@ -77,7 +77,7 @@ final class ServeCommand {
             }
             System.exit((problems.isEmpty() ? NodeExitCode.STOPPED : NodeExitCode.CANNOT_START).number());
         }
-        // A member may return under its DNS name at another address, and Java would use the old address forever.
+        // A member's DNS name may resolve to a new address after a restart, so the JVM must not keep the old address.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Logging.configure(config.log());
@@ -92,7 +92,7 @@ final class ServeCommand {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            // threads of already started parts would keep the process alive
+            // Halt, because the threads of components that have already started would keep the process alive.
             logger.error("the start failed unexpectedly", e);
             Logging.endWith("quorumgate serve: the start failed: " + e + "; the log has the details\n");
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());

@@ -32,18 +32,22 @@ import java.util.stream.IntStream;
 import javax.net.SocketFactory;
 
 /**
- * Runs a cluster under load in one JVM, on loopback. The launcher records this run in the cache of the JVM, so later starts find the classes of
- * leaders and followers loaded, and know their hot methods. The first node is open, the second has a password, and the third also serves HTTPS.
+ * Runs a cluster under load in one JVM, on loopback, to train the AOT cache. The launcher records the run, so that
+ * later startups have the classes of leaders and followers preloaded and their hot methods profiled. The first node has
+ * no authentication, the second uses basic auth, and the third also serves HTTPS.
  */
 public final class TrainingRun {
     private static final String HOST = "127.0.0.1";
     private static final int NODES = 3;
     private static final int CLIENTS = 24;
 
-    /** Only ends a run that hangs. On a shared CI runner, a step can take many times its usual half minute. */
+    /**
+     * A generous timeout that only detects hangs. On a shared CI runner, a step can take many times the typical 30
+     * seconds.
+     */
     private static final int STEP_MINUTES_MAX = 20;
 
-    /** The password is the name, and its hash has the lowest cost. */
+    /** The basic auth configuration. The password equals the user name, and is hashed with the lowest bcrypt cost. */
     private static final String USERS =
             "basic_auth_users: {training: $2y$04$W4wfGoQnp2GyZtKwgS9owuejLsW0/Nztv730das4iVHjD9DEqbwqu}\n";
 
@@ -57,8 +61,10 @@ public final class TrainingRun {
     private TrainingRun() {}
 
     /**
-     * Arguments: an empty directory, and the rounds of each client, or 0 to send each kind of request once. The load is
-     * counted and not timed, so that a busy machine trains an equally good cache.
+     * Runs the training workload. The workload is a number of requests rather than a duration, so that a busy machine
+     * trains an equally good cache.
+     *
+     * @param arguments an empty directory, and the number of rounds per client, or 0 for a single round per node
      */
     public static void main(String[] arguments) {
         try {
@@ -106,7 +112,7 @@ public final class TrainingRun {
         inParallel(NODES, node -> nodes.get(node).closeAtOnce());
     }
 
-    /** Returns the sockets for a client that trusts them. */
+    /** Creates a CA and a node certificate, and returns a client socket factory that trusts the CA. */
     private static SocketFactory createCertificates(Path directory) throws IOException, GeneralSecurityException {
         StringWriter output = new StringWriter();
         PrintWriter printer = new PrintWriter(output);
@@ -118,7 +124,11 @@ public final class TrainingRun {
                 .getSocketFactory();
     }
 
-    /** @param ports those for HTTP, then those for Raft, then the admin ports */
+    /**
+     * Returns the flags for the node with the given index.
+     *
+     * @param ports the HTTP ports of all nodes, followed by the Raft ports and the admin ports
+     */
     private static List<String> flags(int node, List<Integer> ports, Path directory) {
         String members = IntStream.range(0, NODES)
                 .mapToObj(each ->
@@ -137,7 +147,10 @@ public final class TrainingRun {
                 "--storage.path=" + directory.resolve("n" + node));
     }
 
-    /** They are below the ephemeral range, where any outgoing connection could take one before its node listens. */
+    /**
+     * Finds free ports below the ephemeral range, because an outgoing connection could take an ephemeral port before
+     * the node binds it.
+     */
     private static List<Integer> freePorts(int count) {
         int first = ThreadLocalRandom.current().nextInt(20_000, 30_000);
         return IntStream.range(first, 32_768)
@@ -160,7 +173,10 @@ public final class TrainingRun {
         void run(int number) throws IOException, InterruptedException;
     }
 
-    /** Ends at the first failure, since the other nodes would wait forever for one that cannot start. */
+    /**
+     * Runs {@code count} tasks in parallel. Throws at the first failure, because the other nodes would wait forever for
+     * a node that cannot start.
+     */
     private static void inParallel(int count, Task task) throws ExecutionException, InterruptedException, IOException {
         CompletionService<Integer> tasks = new ExecutorCompletionService<>(Executors.newCachedThreadPool());
         var running = IntStream.range(0, count)

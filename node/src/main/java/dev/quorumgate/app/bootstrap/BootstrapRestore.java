@@ -13,13 +13,16 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Restores {@code --backup.restore-from} to the data directory of a node that begins a new cluster. */
+/** Restores the {@code --backup.restore-from} file into the data directory of a node that bootstraps a new cluster. */
 public final class BootstrapRestore {
     private static final Logger logger = LoggerFactory.getLogger(BootstrapRestore.class);
 
     private BootstrapRestore() {}
 
-    /** Restores at once if the node has no other members that could have a cluster already. */
+    /**
+     * Restores the backup immediately if this is a single node, because no other member can already have formed the
+     * cluster.
+     */
     public static void runIfAlone(NodeConfig config, DataDirectory directory) throws IOException {
         if (config.cluster().join().isEmpty()
                 && config.cluster().initialMembers().all().size() == 1) {
@@ -27,7 +30,9 @@ public final class BootstrapRestore {
         }
     }
 
-    /** Deletes what an interrupted restore has left. It fails instead if the node would then begin without data. */
+    /**
+     * Deletes the temporary files of an interrupted restore. Throws instead if the node would then start without data.
+     */
     public static void clearInterrupted(NodeConfig config, DataDirectory directory) throws IOException {
         Path rest = DataLayout.restoring(directory.path());
         if (Files.exists(rest)
@@ -44,7 +49,7 @@ public final class BootstrapRestore {
         return directory.identity().filter(DataDirectory.Identity::hasCluster).isPresent();
     }
 
-    /** Fails with a message for the operator if this is no backup file. */
+    /** Checks that the path is a backup file, and otherwise throws with a message for the operator. */
     public static void requireBackup(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !BackupReader.isBackup(file)) {
             String fault = Files.isDirectory(file)
@@ -55,7 +60,7 @@ public final class BootstrapRestore {
         }
     }
 
-    /** Does nothing without the flag, or if the directory has data. */
+    /** Restores the backup, unless {@code --backup.restore-from} is unset or the directory already has data. */
     public static void run(NodeConfig config, DataDirectory directory) throws IOException {
         if (config.restoreFrom().isEmpty() || hasData(directory)) {
             return;

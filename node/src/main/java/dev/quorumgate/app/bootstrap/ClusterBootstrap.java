@@ -31,13 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node take part in its cluster, depending on its data directory and its flags: the node creates a cluster with others, returns to its
- * cluster, or joins one. Also marks the data directory when the node is removed.
+ * Connects a starting node to its cluster. Depending on its data directory and flags, the node bootstraps a new
+ * cluster, rejoins its cluster, or joins an existing cluster. Also records the node's removal in the data directory.
  */
 public final class ClusterBootstrap {
     private static final Logger logger = LoggerFactory.getLogger(ClusterBootstrap.class);
 
-    /** The other members ask every second, and must connect first. */
+    /** How long to wait for a request from another cluster. Members poll every second, and must connect first. */
     private static final Duration FOREIGN_REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeConfig.Cluster flags;
@@ -59,13 +59,13 @@ public final class ClusterBootstrap {
         this.joining = new JoinLoop(flags.join(), self(), software, own, client);
     }
 
-    /** This node with the addresses that the others use or will use. */
+    /** Returns the local member, with its advertised addresses. */
     public Member self() {
         return new Member(
                 own.get().id(), flags.self().raftAddress(), flags.self().adminAddress());
     }
 
-    /** The first members of the cluster; empty for a node that joined, or whose flags do not name them. */
+    /** Returns the cluster's initial members, or empty if this node joined later or its flags do not list them. */
     public Optional<InitialMembers> founders() {
         return isFounder() && flags.join().isEmpty() ? Optional.of(flags.initialMembers()) : Optional.empty();
     }
@@ -78,15 +78,19 @@ public final class ClusterBootstrap {
         return identity.previousId().isPresent() ? RaftSettings.JoinState.MOVING : RaftSettings.JoinState.JOINING;
     }
 
-    /** Whether this node created its cluster alone. A restored node does not count: it has data, and continues without the old members. */
+    /**
+     * Returns whether this node bootstrapped an empty single-node cluster. A restored node does not count, because it
+     * has data and continues without the old members.
+     */
     public boolean beganEmpty() {
         return own.get().origin() == DataDirectory.Identity.Origin.FOUNDED
                 && own.get().beganAlone();
     }
 
     /**
-     * If the data directory may replace a lost one, and other members may know this node, waits for their requests before the node
-     * starts its own cluster. Pushes are held meanwhile.
+     * Waits briefly for requests from an existing cluster before this node starts a single-node cluster. Applies only
+     * if the data directory may replace a lost directory and other members may know this node's address. Pushes wait in
+     * the meantime.
      */
     public void awaitForeignMembership(
             ForeignMembership foreignMembership, FlagDisplayValues shown, Consumer<String> progress)
@@ -103,9 +107,9 @@ public final class ClusterBootstrap {
     }
 
     /**
-     * Lets a node without a cluster ask the other members whether it has to join them, or to restore its backup.
+     * Asks the other initial members whether the cluster already exists, if this node has not completed bootstrap.
      *
-     * @throws RestartBootstrapException in both cases
+     * @throws RestartBootstrapException if this node must join the existing cluster, or restore its backup
      */
     public void searchCluster(boolean hasBackup, Consumer<String> progress)
             throws RestartBootstrapException, InterruptedException {
@@ -125,7 +129,10 @@ public final class ClusterBootstrap {
         }
     }
 
-    /** Marks the data directory when this node was removed, and passes all faults on. */
+    /**
+     * Returns a fault handler that records this node's removal in the data directory, and delegates every fault to
+     * {@code faults}.
+     */
     public NodeFaults markingRemoval(NodeFaults faults) {
         return (fault, detail) -> {
             if (fault == NodeFaults.Fault.REMOVED) {
@@ -140,11 +147,11 @@ public final class ClusterBootstrap {
     }
 
     /**
-     * Waits until this node may take part, and starts it.
+     * Waits until this node may participate in its cluster, and starts Raft.
      *
-     * @param start starts it in the cluster with this id
-     * @param progress called with what it waits for
-     * @throws IOException if it must not; the message says why and what to do
+     * @param start starts Raft once the cluster ID is known
+     * @param progress receives a description of what the node is waiting for
+     * @throws IOException if the node must not participate; the message gives the reason and the remedy
      */
     public void begin(RaftNode node, Start start, Consumer<String> progress) throws IOException, InterruptedException {
         if (own.get().isJoining()) {
@@ -159,7 +166,7 @@ public final class ClusterBootstrap {
                 logger.info("--cluster.join has no effect: the data directory belongs to cluster {}", own.clusterId());
             }
             if (beganAlone()) {
-                // It may have created its own cluster although it was meant to join another one.
+                // The node may have bootstrapped its own cluster although it was meant to join another.
                 joining.refuseIfForeign();
             }
         }
@@ -183,7 +190,10 @@ public final class ClusterBootstrap {
         LogFormatBarrier.await(node, client, !isReturning);
     }
 
-    /** Reads the founders from the log, because with {@code --cluster.join} the flags do not name them. */
+    /**
+     * Derives the initial members from the stored Raft configuration, because with {@code --cluster.join} the flags do
+     * not list them.
+     */
     private Optional<InitialMembers> foundersIn(ClusterConfiguration members) {
         if (!isFounder() || !own.get().founded()) {
             return Optional.empty();
@@ -195,7 +205,7 @@ public final class ClusterBootstrap {
         return MemberListParser.parse(list, problem -> {});
     }
 
-    /** Whether the cluster began with this member, by its Raft id. */
+    /** Returns whether this node is an initial member of its cluster and still has its original Raft ID. */
     private boolean isFounder() {
         DataDirectory.Identity identity = own.get();
         return identity.origin() != DataDirectory.Identity.Origin.JOINED
@@ -208,12 +218,15 @@ public final class ClusterBootstrap {
                 && identity.initialMembers().isEmpty();
     }
 
-    /** Starts a node. */
+    /** Starts the Raft server for the given cluster ID. */
     public interface Start {
         void start(UUID clusterId) throws IOException;
     }
 
-    /** Marks the directory before Ratis starts. It has the term and the vote of Raft before that. */
+    /**
+     * Starts Raft. On first use, persists the term and vote, and then marks the data directory as used, before Ratis
+     * starts.
+     */
     private void startRaft(Start start) throws IOException {
         if (!own.get().isUsed()) {
             RaftDirectory.of(own.directory(), own.clusterId()).prepare();

@@ -17,7 +17,10 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks that a data directory and the flags are for the same node, and marks a new directory. */
+/**
+ * Checks that a data directory belongs to the node that the flags describe, and writes the identity file of a new
+ * directory.
+ */
 public final class DataDirectoryCheck {
     private static final Logger logger = LoggerFactory.getLogger(DataDirectoryCheck.class);
 
@@ -26,10 +29,10 @@ public final class DataDirectoryCheck {
     private DataDirectoryCheck() {}
 
     /**
-     * Returns the identity of the directory, and writes it if it is new.
+     * Validates and returns the data directory's identity, and persists the identity if it is new or has changed.
      *
-     * @throws IOException if it belongs to another node; the message names it
-     * @throws MemberRemovedException if its node was removed
+     * @throws IOException if the directory belongs to another node, which the message names
+     * @throws MemberRemovedException if the node was removed from its cluster
      */
     public static DataDirectory.Identity of(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
         DataDirectory.Identity identity = dryRun(directory, flags);
@@ -39,7 +42,7 @@ public final class DataDirectoryCheck {
         return identity;
     }
 
-    /** Like {@link #of}, but writes nothing. */
+    /** Validates and returns the data directory's identity like {@link #of}, but writes nothing. */
     public static DataDirectory.Identity dryRun(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
         Optional<DataDirectory.Identity> known = directory.identity();
         if (known.isPresent() && known.get().state() == DataDirectory.Identity.State.REMOVED) {
@@ -47,7 +50,7 @@ public final class DataDirectoryCheck {
                     known.get().removedBecause().orElse("this node was removed from its cluster"));
         }
         if (known.isEmpty() || isUnused(known.get(), flags)) {
-            // the directory keeps its incarnation, because other members may know it from an abandoned first start
+            // Keep the directory's incarnation ID, because other members may know it from an abandoned bootstrap.
             String incarnation = known.map(DataDirectory.Identity::incarnation)
                     .orElseGet(() -> UUID.randomUUID().toString());
             return fresh(flags, incarnation);
@@ -57,7 +60,10 @@ public final class DataDirectoryCheck {
         return moved(directory, known.get(), flags);
     }
 
-    /** Whether the directory was marked by an abandoned first start with other flags; a restored directory has data. */
+    /**
+     * Returns whether the identity is left over from an abandoned first startup with different flags. Never true for a
+     * restored directory, which has data.
+     */
     private static boolean isUnused(DataDirectory.Identity known, NodeConfig.Cluster flags) {
         if (known.origin() == DataDirectory.Identity.Origin.JOINED) {
             return known.clusterId().isEmpty()
@@ -75,7 +81,8 @@ public final class DataDirectoryCheck {
             String name = flags.self().name();
             return DataDirectory.Identity.joining(name, incarnation, freshId(flags), announced(flags));
         }
-        // The id from the member list is only for greetings; the members derive the id of their cluster when they meet.
+        // The ID derived from the member list is only for the handshake, after which the members derive the final
+        // cluster ID.
         String clusterId = flags.isAlone() ? UUID.randomUUID().toString() : BootstrapIds.ofList(listed(flags));
         DataDirectory.Identity fresh =
                 DataDirectory.Identity.fresh(flags.self().name(), clusterId, incarnation, listed(flags));
@@ -87,7 +94,7 @@ public final class DataDirectoryCheck {
         String owner = "data directory '" + directory.path() + "' belongs to node '" + known.node() + "' ";
         boolean isFounder = known.id().suffix().isEmpty();
         boolean beganAlone = known.initialMembers().equals(ALONE);
-        // This comes before the name, which follows from the list.
+        // Check the member list before the node name, which is derived from the list.
         if (isFounder && beganAlone && flags.join().isEmpty() && !flags.isAlone()) {
             throw new IOException(owner + "of a single-node cluster, not of '" + listed(flags)
                     + "'; start it without --cluster.initial-members, or give it another --storage.path"
@@ -105,7 +112,7 @@ public final class DataDirectoryCheck {
                     + "; start it with --cluster.join, or give it an empty --storage.path" + lastStart(directory));
         }
         if (!flags.join().isEmpty() || !isFounder) {
-            return; // its log has the members
+            return; // the Raft log defines the membership
         }
         if (!beganAlone && flags.isAlone()) {
             throw new IOException(owner + "of a cluster; start it with --cluster.initial-members="
@@ -125,7 +132,10 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** The directory of a member may have the last copy of a push, so the error must not suggest emptying it. */
+    /**
+     * Returns advice to empty the data directory, but only for a single node. A cluster member's directory may hold the
+     * last copy of a push.
+     */
     private static String adviceToEmpty(DataDirectory directory, DataDirectory.Identity known) throws IOException {
         boolean isSingleNode = known.beganAlone()
                 && StoredConfiguration.read(directory.path(), known.clusterId())
@@ -139,7 +149,10 @@ public final class DataDirectoryCheck {
         return last.flags().isEmpty() ? "" : ". It was last started by: " + last;
     }
 
-    /** Ratis would create the missing files again, and the node would vote twice or start without its data. */
+    /**
+     * Checks that a used data directory still has its Raft vote and log. Ratis would recreate missing files, and the
+     * node could then vote twice or start without its data.
+     */
     private static void requireVoteAndLog(DataDirectory directory, DataDirectory.Identity known) throws IOException {
         RaftDirectory raft = RaftDirectory.of(directory.path(), known.clusterId());
         if (!known.isUsed() && !(known.founded() && raft.showsUse())) {
@@ -159,7 +172,10 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** A member that has moved needs another id, because Raft never forgets the address of an id. */
+    /**
+     * Returns the identity to use, with a new Raft ID if the node's addresses have changed, because Raft binds an ID to
+     * its address permanently.
+     */
     private static DataDirectory.Identity moved(
             DataDirectory directory, DataDirectory.Identity known, NodeConfig.Cluster flags) throws IOException {
         Optional<ClusterConfiguration> members = StoredConfiguration.read(directory.path(), known.clusterId());

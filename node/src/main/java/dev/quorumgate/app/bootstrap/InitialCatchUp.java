@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits until there is a leader and this node has caught up. */
+/** Blocks startup until the cluster has a leader and this node has caught up with the Raft log. */
 public final class InitialCatchUp {
 
     private static final Logger logger = LoggerFactory.getLogger(InitialCatchUp.class);
@@ -23,7 +23,7 @@ public final class InitialCatchUp {
 
     private InitialCatchUp() {}
 
-    /** Repeats a read until one succeeds, and passes the reason for each failure to {@code unready}. */
+    /** Retries a linearizable read until it succeeds, and passes the reason for each failure to the callback. */
     public static void await(RaftNode node, Consumer<String> unready) throws InterruptedException {
         while (true) {
             try {
@@ -42,7 +42,10 @@ public final class InitialCatchUp {
         }
     }
 
-    /** A firewall may open only one of the two ports, so both are tried. */
+    /**
+     * Describes the other voters' unreachable ports. Probes both the Raft and admin ports, because a firewall may allow
+     * only one.
+     */
     private static String closedPorts(RaftNode node) {
         List<CompletableFuture<String>> problems = node.configuration().voters().stream()
                 .filter(voter -> !voter.id().equals(node.id()))

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Delays the readiness of a node while its cluster is about to record the newest log format. That takes all voters, and a
- * cluster that is ready must be able to lose one.
+ * Delays a node's readiness while its cluster is about to record the newest Raft log format. Recording a format needs
+ * all voters, whereas a ready cluster must tolerate the loss of a voter.
  */
 final class LogFormatBarrier {
-    /** Enough for an election. If a member fails meanwhile, the others must serve without it. */
+    /**
+     * Long enough for an election. The wait is bounded, because the others must serve if a member fails in the
+     * meantime.
+     */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
@@ -22,10 +25,10 @@ final class LogFormatBarrier {
     private LogFormatBarrier() {}
 
     /**
-     * Waits until the node has applied the newest format, unless a member runs an earlier version or is down.
+     * Waits until the node has applied the newest log format, unless a member runs an older version or is down.
      *
-     * @param haveJustMet whether all members have just answered a greeting; they send no report until they know the id
-     *     of the cluster
+     * @param haveJustMet true if all members have just completed the bootstrap handshake. They send no status report
+     *     until they know the cluster ID, so a failed request does not end the wait
      */
     static void await(RaftNode node, PeerClient client, boolean haveJustMet) throws InterruptedException {
         if (isRecorded(node)) {

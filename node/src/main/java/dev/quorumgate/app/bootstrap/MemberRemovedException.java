@@ -2,7 +2,7 @@ package dev.quorumgate.app.bootstrap;
 
 import java.io.IOException;
 
-/** The data directory belongs to a removed member. */
+/** Thrown at startup if the data directory belongs to a member that was removed from its cluster. */
 public final class MemberRemovedException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Refuses reads while another cluster has this node as a member, because the data of that cluster would be missing. */
+/**
+ * Rejects reads while another cluster lists this node as a member, because the results would lack that cluster's data.
+ */
 public record MembershipCheckingReader(StateReader groups, ForeignMembership foreignMembership) implements StateReader {
     @Override
     public CompletableFuture<StateView> linearizable() {

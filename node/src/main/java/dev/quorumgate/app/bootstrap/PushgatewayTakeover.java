@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over the file of a Pushgateway at the first start. Each group is an imported push, so the files of several members merge, and a
- * start that was interrupted can begin again.
+ * Imports a Pushgateway persistence file at a node's first startup. Each group is replicated as an imported push, so
+ * the files of several members are merged, and an interrupted takeover can be retried.
  */
 public final class PushgatewayTakeover {
     private static final Logger logger = LoggerFactory.getLogger(PushgatewayTakeover.class);
@@ -47,9 +47,10 @@ public final class PushgatewayTakeover {
     }
 
     /**
-     * Returns the takeover that is due, after it has checked the file. Changes nothing.
+     * Returns the pending takeover after validating the persistence file, or empty if no takeover is needed. Writes
+     * nothing.
      *
-     * @throws IOException if the file cannot be taken over; the message says why, and what to do
+     * @throws IOException if the file cannot be imported; the message gives the reason and the remedy
      */
     public static Optional<PushgatewayTakeover> due(NodeConfig config) throws IOException {
         if (config.pushgatewayFile().isEmpty()) {
@@ -67,7 +68,10 @@ public final class PushgatewayTakeover {
         return Optional.empty();
     }
 
-    /** A file in a directory that this user may not enter is not missing. */
+    /**
+     * Returns whether the persistence file is definitely absent. A file in an inaccessible directory does not count as
+     * missing.
+     */
     private boolean isMissing() {
         return Files.notExists(file) || Files.isDirectory(file);
     }
@@ -97,16 +101,19 @@ public final class PushgatewayTakeover {
         }
     }
 
-    /** Records that the takeover is due. Otherwise a start that fails after it has marked the directory would be the last chance. */
+    /**
+     * Records on disk that the takeover is pending, so that it is retried even if startup fails after writing the
+     * identity file.
+     */
     public void begin() throws IOException {
         mark.begin();
     }
 
     /**
-     * Stores the groups, and waits as long as the cluster cannot take them.
+     * Imports the groups in the persistence file, and blocks while the cluster cannot store them.
      *
-     * @param reader of a node that has caught up
-     * @param progress called with what it waits for
+     * @param reader the state reader of a node that has caught up
+     * @param progress receives a description of what the takeover is waiting for
      */
     public void run(StateReader reader, CommandLog log, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -153,14 +160,15 @@ public final class PushgatewayTakeover {
     }
 
     /**
-     * Waits until the other members have stored their files. A member that stays silent is given up, so that a majority can serve.
+     * Waits until the other members have imported their persistence files. Stops waiting for unresponsive members after
+     * a timeout, so that a quorum can serve.
      *
-     * @param progress called once with the member that it waits for
+     * @param progress receives at most one message, which names a member that is still importing
      */
     public void awaitOthers(Supplier<CompletableFuture<ClusterView>> survey, Consumer<String> progress)
             throws InterruptedException {
         if (isJoining) {
-            return; // its cluster serves clients already
+            return; // the cluster is already serving clients
         }
         SuspendAwareInstant lastBusy = SuspendAwareInstant.now();
         boolean isReported = false;

@@ -6,13 +6,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Ends a first start that has learned from the other members how it must begin. The node closes its parts, and starts again. */
+/**
+ * Thrown during a node's first startup when discovery shows that the node must join an existing cluster or restore its
+ * backup. The node then closes its components and restarts in the same process.
+ */
 public final class RestartBootstrapException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final String join;
 
-    /** @param join the members of the cluster to join; none if there is no cluster, and a backup is to be restored */
+    /**
+     * Creates the exception.
+     *
+     * @param join the members of the cluster to join, or an empty list if no cluster exists and the backup must be
+     *     restored
+     */
     RestartBootstrapException(List<Member> join) {
         super(
                 join.isEmpty()
@@ -21,7 +29,7 @@ public final class RestartBootstrapException extends IOException {
         this.join = join.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }
 
-    /** The value for {@code --cluster.join}; empty if a backup is to be restored. */
+    /** Returns the value for {@code --cluster.join}, or empty if the backup must be restored instead. */
     public Optional<String> join() {
         return Optional.of(join).filter(list -> !list.isEmpty());
     }

@@ -13,14 +13,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Holds the requests of clients until the {@link PushgatewayTakeover} is complete. A scrape would lack groups, a deletion would come too early, and a POST
- * would make its group newer than the one in the file, with only a part of its metrics. Thread-safe.
+ * Delays client requests until the {@link PushgatewayTakeover} is complete. Otherwise a scrape would miss groups, a
+ * deletion could precede its group's import, and a POST would create an incomplete group that is newer than the group
+ * in the file. Thread-safe.
  */
 public final class TakeoverGate {
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
     private final Supplier<String> reason;
 
-    /** @param reason what the node waits for */
+    /**
+     * Creates a closed gate.
+     *
+     * @param reason supplies what the node is waiting for, as the error message for requests that time out
+     */
     public TakeoverGate(Supplier<String> reason) {
         this.reason = reason;
     }

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the groups of a {@link PushgatewayTakeover}, many at a time. The Pushgateway has accepted them, so the limits and checks of this node's flags do
- * not apply: metrics that contradict each other are stored, and the later ones are withheld from scrapes. For one thread.
+ * Pushes the groups of a {@link PushgatewayTakeover} in concurrent batches. This node's configured limits and
+ * consistency checks do not apply, because the Pushgateway has already accepted the groups. Conflicting metrics are
+ * stored, and the later metrics are omitted from scrapes. Not thread-safe.
  */
 final class TakeoverImporter {
     private static final Logger logger = LoggerFactory.getLogger(TakeoverImporter.class);
@@ -75,7 +76,7 @@ final class TakeoverImporter {
         }
     }
 
-    /** Waits for all groups so far. */
+    /** Waits for all in-flight pushes, and retries each rejected group one family at a time. */
     void finish() throws InterruptedException {
         for (Sent sent : inFlight) {
             if (refusal(sent).isPresent()) {
@@ -90,12 +91,15 @@ final class TakeoverImporter {
         return groups;
     }
 
-    /** Returns the number of groups that were left out, or lack a metric. */
+    /** Returns the number of groups that were skipped or imported only in part. */
     long incomplete() {
         return incomplete;
     }
 
-    /** A Pushgateway accepts some metrics that break scrapes. Such a metric must not cost the others of its group. */
+    /**
+     * Pushes a group's families separately, so that an invalid family does not block the rest. The Pushgateway accepts
+     * some metrics that break scrapes.
+     */
     private void storeEachFamily(PushgatewayGroup group) throws InterruptedException {
         Optional<String> ofTheKey = refusal(send(group.with(List.of()), Command.Scope.GROUP));
         if (ofTheKey.isPresent()) {
@@ -112,7 +116,10 @@ final class TakeoverImporter {
         incomplete += isComplete ? 0 : 1;
     }
 
-    /** Repeats the push until its result is final, and returns why it was refused. */
+    /**
+     * Waits for a push, retrying transient failures. Returns the reason for a permanent rejection, or empty if the push
+     * was stored.
+     */
     private Optional<String> refusal(Sent sent) throws InterruptedException {
         PushResult result = sent.result.join();
         for (int attempt = 0; result instanceof PushResult.Refused refused; attempt++) {

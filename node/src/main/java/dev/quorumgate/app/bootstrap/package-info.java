@@ -1,4 +1,4 @@
-/** Decides from the data directory and the flags whether a node creates a cluster, joins one or returns to one. */
+/** Decides from the data directory and the flags whether a starting node bootstraps, joins or rejoins a cluster. */
 @NullMarked
 package dev.quorumgate.app.bootstrap;
 

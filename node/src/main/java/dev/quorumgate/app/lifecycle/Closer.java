@@ -8,16 +8,19 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes the parts of a node in reverse order. Thread-safe: a node may be stopped while it is still starting. */
+/**
+ * Closes a node's components in reverse order of registration. Thread-safe, because a node may be stopped while it is
+ * still starting.
+ */
 public final class Closer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(Closer.class);
 
     private final Deque<Part> parts = new ArrayDeque<>();
 
-    /** A part to close, and its name for the log. */
+    /** A resource to close, with a name for log messages. */
     private record Part(String name, Closeable resource) {}
 
-    /** Adds {@code resource}, which is closed before all earlier ones, and returns it. */
+    /** Registers and returns {@code resource}, which will be closed before all previously registered resources. */
     @CanIgnoreReturnValue
     public <C extends Closeable> C opened(String name, C resource) {
         synchronized (parts) {
@@ -26,7 +29,10 @@ public final class Closer implements Closeable {
         return resource;
     }
 
-    /** A failure of one part does not prevent the next one from being closed. */
+    /**
+     * Closes all registered resources. A failure is logged, and does not prevent the remaining resources from being
+     * closed.
+     */
     @Override
     public void close() {
         synchronized (parts) {

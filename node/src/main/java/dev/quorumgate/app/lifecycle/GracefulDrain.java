@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last seconds of a node in a cluster. It reports that it is not ready, and keeps serving until load balancers have
- * switched to the others. Leadership moves during that time, so no client has to repeat a push: this node still answers the
- * pushes that wait for the new leader.
+ * Delays a cluster member's shutdown, so that it keeps serving while load balancers notice that it is not ready.
+ * Leadership moves during the delay. Clients need not retry, because this node still responds to the pushes that are
+ * waiting for the new leader.
  */
 public final class GracefulDrain {
     private static final Logger logger = LoggerFactory.getLogger(GracefulDrain.class);
@@ -19,8 +19,10 @@ public final class GracefulDrain {
     private final Runnable keepLeadershipAway;
 
     /**
-     * @param delay how long it keeps serving
-     * @param keepLeadershipAway makes others lead from now on
+     * Creates the drain step of a shutdown.
+     *
+     * @param delay how long the node keeps serving
+     * @param keepLeadershipAway moves leadership to another member, and keeps it away from this node
      */
     public GracefulDrain(RaftNode node, Duration delay, Runnable keepLeadershipAway) {
         this.node = node;
@@ -28,7 +30,10 @@ public final class GracefulDrain {
         this.keepLeadershipAway = keepLeadershipAway;
     }
 
-    /** Returns when clients should have switched; immediately if there is no other node. */
+    /**
+     * Blocks for the shutdown delay, and gives up leadership halfway through. Returns immediately if the cluster has
+     * only one voter.
+     */
     public void take() {
         boolean isAlone = node.configuration().voters().size() <= 1;
         if (isAlone || delay.isZero()) {

@@ -13,8 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Gives a busy node room in its heap, and returns that memory afterwards. G1 resizes a heap after it has marked all objects, to a free share
- * between two options. No fixed values suit both a busy and a quiet node, and a quiet one never marks. So this changes the options with the load.
+ * Adjusts G1's heap sizing options to the load, so that a busy node has heap headroom and an idle node releases memory.
+ * G1 resizes the heap after a marking cycle, to keep the free ratio between {@code MinHeapFreeRatio} and
+ * {@code MaxHeapFreeRatio}. No fixed values suit both busy and idle nodes, and an idle node never starts a marking
+ * cycle by itself.
  */
 public final class HeapSizer {
     private static final long CHECK_MILLIS = 500;
@@ -22,26 +24,35 @@ public final class HeapSizer {
     private static final String FREE_MAX = "MaxHeapFreeRatio";
     private static final String FREE_MIN = "MinHeapFreeRatio";
 
-    /** A node is busy if it allocates more at two checks in a row. That takes some hundred pushes each second; a single request is too brief. */
+    /**
+     * A node is busy if it allocates more than this many bytes in each of two consecutive check intervals. That takes a
+     * few hundred pushes per second; a single request is too brief.
+     */
     private static final long BUSY_BYTES = 5L << 20;
 
-    /** Bursts often follow each other, so each busy check keeps the room for this number of further checks. */
+    /**
+     * Each check that finds the node busy keeps the headroom for this many more checks, because bursts often follow
+     * each other.
+     */
     private static final int HOLD_PER_BUSY_CHECK = 8;
 
     static final int HOLD_CHECKS_MAX = 50;
 
     private static final long ROOM_BYTES = 160L << 20;
 
-    /** A smaller gain does not justify a collection. */
+    /** The minimum heap reduction that justifies a garbage collection. */
     private static final long SLACK_BYTES = 16L << 20;
 
-    /** Trimming pauses after this number of checks without a gain. */
+    /** Heap trimming pauses after this many checks that free no memory. */
     static final int ATTEMPTS_MAX = 30;
 
-    /** Deleted groups count as kept until they are marked. So a quiet node trims a large heap every two minutes in any case. */
+    /**
+     * An idle node trims a large heap unconditionally every two minutes, because deleted groups count as retained until
+     * a marking cycle runs.
+     */
     static final int CHECKS_PER_SURVEY = 240;
 
-    /** Long enough for G1 to begin and end a periodic collection. */
+    /** The duration of a periodic trim, in checks. Long enough for G1 to complete a periodic collection. */
     static final int SURVEY_CHECKS = 10;
 
     private final long initialBytes;
@@ -49,7 +60,10 @@ public final class HeapSizer {
     private long previousCommitted;
     private long previousKept;
 
-    /** The checks for which the room is still kept. A starting node has it, because clients may be waiting. */
+    /**
+     * The number of checks for which the headroom is still kept. A starting node has headroom, because clients may be
+     * waiting.
+     */
     private int holdChecks = HOLD_CHECKS_MAX;
 
     private long previousAllocated;
@@ -58,9 +72,9 @@ public final class HeapSizer {
     private long checks;
 
     /**
-     * The options until the next check.
+     * The G1 options that apply until the next heap check.
      *
-     * @param periodMillis how soon G1 marks if it has not collected; 0 for never
+     * @param periodMillis the time without a collection after which G1 starts a marking cycle, or 0 for never
      */
     record Setting(long freePercentMin, long freePercentMax, long periodMillis) {
         static final Setting KEEP = new Setting(10, 70, 0);
@@ -83,7 +97,10 @@ public final class HeapSizer {
         this.initialBytes = initialBytes;
     }
 
-    /** Starts the thread that checks the heap. It does nothing with another collector, or if the operator has set one of these options. */
+    /**
+     * Starts the thread that adjusts the heap options. The thread does nothing if the collector is not G1, or if the
+     * operator has set any of the options.
+     */
     public static SingleThreadExecutor start() {
         SingleThreadExecutor thread = new SingleThreadExecutor("heap-sizer");
         adjustableJvm().ifPresent(jvm -> {
@@ -110,10 +127,10 @@ public final class HeapSizer {
     }
 
     /**
-     * Decides on the options.
+     * Records a heap sample, and returns the G1 options to use until the next check.
      *
-     * @param allocatedBytes since the previous check
-     * @param keptBytes the objects that have survived a collection
+     * @param allocatedBytes the bytes allocated since the previous check
+     * @param keptBytes the size of the objects that have survived a collection
      */
     Setting check(long allocatedBytes, long keptBytes, long committedBytes) {
         boolean isBusy = Math.min(previousAllocated, allocatedBytes) > BUSY_BYTES;
@@ -137,7 +154,7 @@ public final class HeapSizer {
         return Setting.KEEP;
     }
 
-    /** Returns what the living threads have allocated since the previous call. */
+    /** Returns the bytes that live threads have allocated since the previous call. */
     long newlyAllocatedBytes() {
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         long[] ids = threads.getAllThreadIds();

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Encodes, decodes and applies commands like the Raft log, but only in memory, and for a state of its own. Thread-safe. */
+/**
+ * Encodes, decodes and applies commands like the Raft log, but to a private in-memory state, for the {@link WarmUp}.
+ * Thread-safe.
+ */
 final class InMemoryCommandLog implements CommandLog, StateReader {
     private volatile StateView groups = StateView.EMPTY;
 

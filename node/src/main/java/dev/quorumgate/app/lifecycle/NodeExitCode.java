@@ -9,10 +9,10 @@ public enum NodeExitCode {
     USAGE(2),
     CANNOT_APPLY(10),
     LOG_FAILED(11),
-    /** A restart would end in the same way. */
+    /** The member was removed from its cluster. A restart would exit with the same code. */
     REMOVED(12),
     RAFT_STOPPED(13),
-    /** Its disk is nearly full. It stopped cleanly, before its files could be damaged. */
+    /** The disk is nearly full, so the node shut down cleanly before its files could be corrupted. */
     NO_SPACE(14);
 
     private final int number;

@@ -8,7 +8,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** The requests that jobs and Prometheus usually send, for the {@link WarmUp} and the training run. Each character is one byte. */
+/**
+ * Builds typical raw HTTP requests of jobs and Prometheus, for the {@link WarmUp} and the AOT training run. Each
+ * character represents one byte (ISO 8859-1).
+ */
 public final class SampleRequests {
     private static final String TEXT = """
             # HELP duration_seconds Time of the last run.
@@ -41,17 +44,21 @@ public final class SampleRequests {
 
     private final String headers;
 
-    /** @param headers for each request, each with its CR LF */
+    /**
+     * Creates a request builder.
+     *
+     * @param headers extra header lines for every request, each terminated by CRLF
+     */
     public SampleRequests(String headers) {
         this.headers = "Host: localhost\r\nUser-Agent: warm-up\r\n" + headers;
     }
 
-    /** A PUT or POST in the text format. */
+    /** Returns a PUT or POST request that pushes metrics in the text format. */
     public String push(String method, int group, int value) {
         return request(method + " /metrics" + key(group), "text/plain", TEXT.replace("VALUE", Integer.toString(value)));
     }
 
-    /** A PUT of the client for Go. */
+    /** Returns a PUT request in the protobuf format, as sent by the Go client. */
     public String protobufPush(int group) {
         MetricFamily.Builder family = MetricFamily.newBuilder().setName("rows").setHelp("Rows read.");
         family.setType(MetricType.GAUGE).addMetricBuilder().getGaugeBuilder().setValue(group);
@@ -69,7 +76,7 @@ public final class SampleRequests {
         return "GET /ping" + key(group) + "/0 HTTP/1.1\r\n" + headers + "\r\n";
     }
 
-    /** The only OTLP export of a process. */
+    /** Returns an OTLP request that simulates a process that exports only once. */
     public String export(int process) {
         long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
         String body = EXPORT.replace("PROCESS", Integer.toString(process))
@@ -78,7 +85,7 @@ public final class SampleRequests {
         return request("POST /v1/metrics", "application/json", body);
     }
 
-    /** A GET of Prometheus or of a load balancer. */
+    /** Returns a GET request, as sent by Prometheus or a load balancer. */
     public String get(String path) {
         return "GET " + path + " HTTP/1.1\r\n" + headers + "Accept-Encoding: gzip\r\n\r\n";
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stops the node cleanly, whatever asks for it: SIGTERM, Ctrl-C, HTTP or a full disk. */
+/** Shuts the node down cleanly on SIGTERM, Ctrl-C, an HTTP request, or a nearly full disk. */
 public final class ShutdownHook {
     private static final Logger logger = LoggerFactory.getLogger(ShutdownHook.class);
     private static final long RECORDING_TIMEOUT_MILLIS = 10_000;
@@ -18,10 +18,10 @@ public final class ShutdownHook {
     private record Request(NodeExitCode code, String reason) {}
 
     /**
-     * Stops the node before the process ends, for whatever reason. A second call replaces the first.
+     * Installs the JVM shutdown hook that stops the node, replacing any previously installed hook.
      *
-     * @param close the usual stop
-     * @param closeAtOnce the stop for a disk that is nearly full
+     * @param close performs a normal shutdown
+     * @param closeAtOnce performs an immediate shutdown, if the disk is nearly full
      */
     public void stops(Runnable close, Runnable closeAtOnce) {
         if (hook != null) {
@@ -31,12 +31,12 @@ public final class ShutdownHook {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** Starts to stop the process and returns at once. Further calls do nothing. */
+    /** Initiates process shutdown, and returns immediately. Later calls have no effect. */
     public void ask() {
         ask(new Request(NodeExitCode.STOPPED, ""));
     }
 
-    /** Like {@link #ask()}, for a disk that is nearly full. */
+    /** Initiates an immediate process shutdown because the disk is nearly full. */
     public void askForLackOfSpace(String reason) {
         logger.error("this node stops: {}", reason);
         ask(new Request(NodeExitCode.NO_SPACE, reason));
@@ -67,11 +67,14 @@ public final class ShutdownHook {
             Logging.end();
         }
         awaitFlightRecording();
-        // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.
+        // Exit with code 0 after a signal, like the Pushgateway. The JVM would derive the code from the signal.
         Runtime.getRuntime().halt((request == null ? NodeExitCode.STOPPED : request.code).number());
     }
 
-    /** The flight recorder writes its file in a hook of its own, which a halt would cut short. */
+    /**
+     * Waits for Java Flight Recorder's shutdown hook to write its file, because halting the JVM would interrupt the
+     * hook.
+     */
     private static void awaitFlightRecording() {
         try {
             for (Thread thread : Thread.getAllStackTraces().keySet()) {

@@ -3,7 +3,7 @@ package dev.quorumgate.app.lifecycle;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 
-/** The last log lines of a start: the address to open and the commands to try. */
+/** The banner that a node prints once it is ready, with the web UI's URL and example commands. */
 public final class StartupBanner {
     private final NodeConfig config;
     private final int members;
@@ -12,12 +12,12 @@ public final class StartupBanner {
     private final String user;
 
     /**
-     * The data for these lines.
+     * Creates the banner.
      *
-     * @param members of its cluster
+     * @param members the number of cluster members
      * @param scheme {@code http} or {@code https}
-     * @param address of the HTTP port
-     * @param asksForPassword whether HTTP needs a password
+     * @param address the HTTP listen address
+     * @param asksForPassword true if basic auth is enabled
      */
     public StartupBanner(
             NodeConfig config,
@@ -38,7 +38,7 @@ public final class StartupBanner {
         return scheme + "://" + new ListenAddress(host, address.port()) + web.routePrefix();
     }
 
-    /** The name of the node, and the number of members if there are others. */
+    /** Returns a description of the node, such as "node n1, one of 3". */
     public String node() {
         String company = members == 1 ? "a single node" : "one of " + members;
         return "node " + config.cluster().self().name() + ", " + company;

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process after its Raft part has stopped, because the rest would look alive and serve old data. It waits a moment
- * first, because Ratis may report the real reason second.
+ * Terminates the process after Raft has stopped, because the node would otherwise appear alive and serve stale data.
+ * Waits briefly first, because Ratis may report the root cause after the first fault.
  */
 public final class Supervisor implements NodeFaults {
     private static final Logger logger = LoggerFactory.getLogger(Supervisor.class);
@@ -25,7 +25,7 @@ public final class Supervisor implements NodeFaults {
     private final Readiness readiness = new Readiness();
     private final AtomicReference<@Nullable Reason> worst = new AtomicReference<>();
 
-    /** Called before the process ends, whatever has failed; empty while there is nothing to do. */
+    /** Runs before the process exits after any fault. A no-op until there is a store to close. */
     private volatile Runnable lastAct = () -> {};
 
     private volatile Consumer<String> announce = reason -> {};
@@ -36,12 +36,15 @@ public final class Supervisor implements NodeFaults {
         return readiness;
     }
 
-    /** Calls {@code closeStore} before the process ends, because it must not end while native code is running. */
+    /**
+     * Registers the action that closes the store after a fault, because the process must not exit while native code is
+     * running.
+     */
     public void closeAtEnd(Runnable closeStore) {
         lastAct = closeStore;
     }
 
-    /** Passes on the first fault. The action must not block. */
+    /** Sets the listener that receives the first fault's description. The listener must not block. */
     public void announceBy(Consumer<String> action) {
         announce = action;
     }
@@ -51,7 +54,7 @@ public final class Supervisor implements NodeFaults {
         readiness.unhealthy(detail);
         Reason reason = new Reason(fault, detail);
         boolean isFirst = worst.compareAndSet(null, reason);
-        // all other faults are more specific than the end of Raft
+        // Prefer any other fault to RAFT_STOPPED, which is the least specific.
         worst.updateAndGet(
                 known -> known == null || (known.fault == Fault.RAFT_STOPPED && fault != known.fault) ? reason : known);
         if (isFirst || fault != Fault.RAFT_STOPPED) {
@@ -81,8 +84,8 @@ public final class Supervisor implements NodeFaults {
         try {
             Logging.endWith(logger, "stopped: " + reason.detail);
         } finally {
-            // The process must end even if the heap has no room for the last line. Unlike exit, halt runs no hooks,
-            // which would try to stop the broken parts cleanly.
+            // The process must exit even if logging the last line runs out of memory. Unlike exit, halt skips the
+            // shutdown hooks, which would try to stop the failed components cleanly.
             Runtime.getRuntime().halt(NodeExitCode.of(reason.fault).number());
         }
     }

@@ -7,13 +7,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies the service manager that may have started this node: systemd, with {@code Type=notify}. It expects a datagram on
- * a Unix socket, which Java cannot send; the program {@code systemd-notify} is part of systemd.
+ * Reports startup progress to systemd if the node runs as a {@code Type=notify} service. Runs the
+ * {@code systemd-notify} program, which is part of systemd, because Java cannot send datagrams on Unix sockets.
  */
 public final class SystemdNotifier {
     private static final Logger logger = LoggerFactory.getLogger(SystemdNotifier.class);
 
-    /** The variable that systemd sets if it expects a notification. */
+    /** The environment variable that systemd sets if it expects notifications. */
     private static final String SOCKET = "NOTIFY_SOCKET";
 
     private static final long TIMEOUT_SECONDS = 10;
@@ -25,7 +25,7 @@ public final class SystemdNotifier {
         send("systemd-notify", "--ready", "--status=" + status);
     }
 
-    /** Only sets that text. */
+    /** Sets the text that {@code systemctl status} shows, without signaling readiness. */
     public static void reportStatus(String status) {
         send("systemd-notify", "--status=" + status);
     }

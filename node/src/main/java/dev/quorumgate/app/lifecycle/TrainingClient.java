@@ -8,11 +8,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.SocketFactory;
 
-/** Sends a node of the training run what users send: mostly one push on each new connection. For one thread. */
+/**
+ * Sends typical client traffic to a node during the AOT training run. Most connections carry a single request. Not
+ * thread-safe.
+ */
 public final class TrainingClient {
     private static final int GROUPS = 200;
 
-    /** A busy machine may answer 503 or 504, which is no reason to stop. */
+    /** Matches an HTTP error status, except 503 and 504, which are expected on a busy machine. */
     private static final Pattern REFUSAL = Pattern.compile("HTTP/1\\.1 (?!20|50[34])\\d+");
 
     private final SocketFactory sockets;
@@ -22,8 +25,11 @@ public final class TrainingClient {
     private int count;
 
     /**
-     * @param headers for each request, each with its CR LF
-     * @param first differs widely between clients, so that they are other processes
+     * Creates a client for the node at the given loopback port.
+     *
+     * @param headers extra header lines for every request, each terminated by CRLF
+     * @param first the initial request counter, which must differ widely between clients so that they simulate distinct
+     *     OTLP processes
      */
     public TrainingClient(SocketFactory sockets, int port, String headers, int first) {
         this.sockets = sockets;
@@ -41,7 +47,7 @@ public final class TrainingClient {
             send(last.ping(group()));
             send(last.protobufPush(group()));
             send(last.export(count));
-            // As from a load balancer.
+            // Send many requests on one connection, like a load balancer.
             StringBuilder several = new StringBuilder();
             for (int push = 0; push < 20; push++) {
                 several.append(kept.push("PUT", group(), count));

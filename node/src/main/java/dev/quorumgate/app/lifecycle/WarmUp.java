@@ -23,22 +23,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the JVM load and compile the code of a push while the node is idle, and not during its first burst. It sends pushes and pings to a
- * second web server, which has no port and a {@link InMemoryCommandLog}. So they appear in no data, metric or log of the node.
+ * Makes the JVM load and compile the push path while the node is idle, rather than during the first burst of pushes.
+ * Sends pushes and pings to an in-process web server backed by an {@link InMemoryCommandLog}, so they do not appear in
+ * the node's data, metrics or logs.
  */
 public final class WarmUp {
     private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
 
-    /** The value {@code false} turns the warm-up off. */
+    /** The system property that disables the warm-up if set to {@code false}. */
     private static final String PROPERTY = "quorumgate.warmUp";
 
-    /** Enough for the thresholds of the launcher's profiles, both with new groups and with existing ones. */
+    /** Enough groups to reach the JIT thresholds of the launcher's profiles, for both new and existing groups. */
     static final int GROUPS = 100;
 
-    /** More would delay the start by more than they shorten a burst at the moment of readiness. */
+    /** Warming up more groups before readiness would delay startup by more than it would speed up the first burst. */
     private static final int GROUPS_BEFORE_READY = 25;
 
-    /** A starved node is better ready and slow. */
+    /** Limits the readiness delay, because a CPU-starved node should serve slowly rather than not at all. */
     private static final long WAIT_MILLIS_MAX = 10_000;
 
     private final NodeServices node;
@@ -46,7 +47,10 @@ public final class WarmUp {
     private final Thread thread = new Thread(this::runIfWanted, "warm-up");
     private final CountDownLatch firstGroups = new CountDownLatch(GROUPS_BEFORE_READY);
 
-    /** Once the node has applied this command, real pushes have done the rest of the work, and need the processor. */
+    /**
+     * The command sequence number at which the warm-up stops. By then, real pushes have warmed up the JVM and need the
+     * CPU.
+     */
     private volatile long lastSequence = Long.MAX_VALUE;
 
     public WarmUp(NodeServices node, JavaRuntime java) {
@@ -55,14 +59,19 @@ public final class WarmUp {
         thread.setDaemon(true);
     }
 
-    /** Begins if the JVM has a trained cache, because the node then mostly waits for the other members. */
+    /**
+     * Starts the warm-up early if the JVM has an AOT cache, because startup then mostly waits for the other members.
+     */
     public void whileStarting() {
         if (java.usesCache()) {
             thread.start();
         }
     }
 
-    /** Returns when the node may report that it is ready. Without a cache, the warm-up takes too long for that, and begins only now. */
+    /**
+     * Waits until enough of the warm-up has run for the node to report readiness. Without an AOT cache that would take
+     * too long, so the warm-up only starts here and runs in the background.
+     */
     public void beforeReady() throws InterruptedException {
         if (!java.usesCache()) {
             thread.start();
@@ -87,7 +96,7 @@ public final class WarmUp {
         }
     }
 
-    /** Returns what the pushes have stored. */
+    /** Sends the warm-up requests, and returns the resulting in-memory state view. */
     StateView run() throws Exception {
         InMemoryCommandLog log = new InMemoryCommandLog();
         HeapBudgets plan = HeapBudgets.ofThisProcess();

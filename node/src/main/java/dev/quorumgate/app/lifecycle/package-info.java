@@ -1,4 +1,7 @@
-/** Announces the start of a node, and stops it: cleanly on request, and at once after a fault. */
+/**
+ * Node startup and shutdown: JVM warm-up, readiness notifications, graceful shutdown on request, and immediate exit
+ * after a fault.
+ */
 @NullMarked
 package dev.quorumgate.app.lifecycle;
 

@@ -12,13 +12,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Writes the log through Logback's asynchronous appender, so a reader that blocks stops no request. Lines are encoded first, which bounds the
- * queue in bytes: an event could keep any amount of memory reachable. Thread-safe.
+ * Writes log lines through Logback's asynchronous appender, so that a blocked stderr does not block requests. Events
+ * are encoded before they are queued, which bounds the queue in bytes; an event object could retain any amount of
+ * memory. Thread-safe.
  */
 final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     static final int BYTES_MAX = 4 << 20;
 
-    /** Each line counts as at least this size, which also bounds their number. */
+    /** The minimum size charged for a line, which also bounds the number of queued lines. */
     private static final int LINE_BYTES_MIN = 256;
 
     private static final int FLUSH_MILLIS_MAX = 3000;
@@ -43,7 +44,7 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
         writer.start();
         queue.setContext(context);
         queue.setName("log");
-        queue.setQueueSize(BYTES_MAX / LINE_BYTES_MIN + 2); // stopWith adds two lines to a full queue
+        queue.setQueueSize(BYTES_MAX / LINE_BYTES_MIN + 2); // stopping adds two lines to a full queue
         queue.setNeverBlock(true);
         queue.setMaxFlushTime(FLUSH_MILLIS_MAX);
         queue.addAppender(writer);
@@ -65,11 +66,11 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
 
     @Override
     protected void append(ILoggingEvent event) {
-        offer(encoder.encode(event)); // without the lock, because the text of an argument may need other locks
+        offer(encoder.encode(event)); // encode outside the lock: toString() may take other locks
     }
 
     private synchronized void offer(byte[] line) {
-        // A gap lasts until half of the queue is free, or a slow reader would get a warning with every line.
+        // Keep dropping lines until the queue is half empty, or a slow reader would get a warning with every line.
         if (queuedBytes.get() + weight(line) > (dropped.get() > reportedDrops ? BYTES_MAX / 2 : BYTES_MAX)) {
             dropped.incrementAndGet();
         } else {
@@ -78,7 +79,10 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
         }
     }
 
-    /** Writes the queued lines and then these bytes. Gives up after a few seconds, because a process must be able to exit. */
+    /**
+     * Writes the queued lines and a final line, and stops the appender. Times out after a few seconds, so that the
+     * process can exit.
+     */
     synchronized void stopWith(byte[] last) {
         if (isStarted()) {
             super.stop();

@@ -10,17 +10,18 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Lets each warning of Ratis pass once in ten minutes. Ratis warns at each attempt to reach a member, which would hide all other lines while
- * a member is down. The first warning stays, because it names the cause, such as an unknown host or an expired certificate.
+ * Limits each distinct Ratis warning to once every ten minutes. Ratis warns on every attempt to reach a member, which
+ * would flood the log while a member is down. The first warning is kept because it names the cause, such as an unknown
+ * host or an expired certificate.
  */
 final class DuplicateWarningFilter extends Filter<ILoggingEvent> {
     private static final Duration PAUSE = Duration.ofMinutes(10);
     private static final int KINDS_MAX = 256;
 
-    /** Counters, request IDs and log indexes differ between repetitions. */
+    /** Matches the parts that differ between duplicate warnings: counters, request IDs and log indexes. */
     private static final Pattern VARYING = Pattern.compile(" ?\\(Repeated [^)]*\\)|[\\p{XDigit}-]{36}|\\d+");
 
-    /** When each kind of warning was last logged, the oldest first. */
+    /** The time at which each distinct warning was last logged, oldest first. */
     private final Map<String, Long> loggedMillis = new LinkedHashMap<>();
 
     @Override
@@ -37,7 +38,10 @@ final class DuplicateWarningFilter extends Filter<ILoggingEvent> {
         return event.getLevel().equals(Level.WARN) && event.getLoggerName().startsWith("org.apache.ratis.");
     }
 
-    /** A message begins with the names of the members, whose digits count. */
+    /**
+     * Returns the event's message without its varying parts. Digits in the prefix are kept, because they belong to
+     * member names.
+     */
     private static String kind(ILoggingEvent event) {
         String message = String.valueOf(event.getFormattedMessage());
         int names = Math.max(0, message.indexOf(": "));

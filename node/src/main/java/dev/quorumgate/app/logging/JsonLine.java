@@ -1,6 +1,6 @@
 package dev.quorumgate.app.logging;
 
-/** {@code {"key":"value","number":1}}. */
+/** Formats a log line as a JSON object, such as {@code {"key":"value","number":1}}. */
 final class JsonLine implements LineFormat {
     @Override
     public void begin(StringBuilder line) {

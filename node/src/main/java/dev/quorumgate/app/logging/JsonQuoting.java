@@ -1,6 +1,6 @@
 package dev.quorumgate.app.logging;
 
-/** Writes JSON strings, which logfmt uses as well. */
+/** Quotes and escapes strings in JSON syntax, for both JSON and logfmt log lines. */
 final class JsonQuoting {
     private JsonQuoting() {}
 

@@ -11,8 +11,8 @@ import java.util.Locale;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * Writes log events as lines with the keys of the Pushgateway ({@code ts}, {@code level}, {@code caller}, {@code msg}), followed
- * by those of the event.
+ * Encodes each log event as one line, with the Pushgateway's keys ({@code ts}, {@code level}, {@code caller},
+ * {@code msg}) followed by the event's key-value pairs.
  */
 final class LineEncoder extends EncoderBase<ILoggingEvent> {
     private static final byte[] NOTHING = {};
@@ -20,7 +20,9 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    /** Some of the texts come from clients, and paths may have a megabyte. */
+    /**
+     * The maximum length of a logged value. Some values come from clients, and a request path can be a megabyte long.
+     */
     private static final int VALUE_MAX = 4096;
 
     private final LineFormat format;

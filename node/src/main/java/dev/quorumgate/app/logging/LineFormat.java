@@ -1,13 +1,13 @@
 package dev.quorumgate.app.logging;
 
-/** The format of a log line. */
+/** The syntax in which a log line's key-value pairs are written: logfmt or JSON. */
 interface LineFormat {
     void begin(StringBuilder line);
 
-    /** Adds a key and its value, in the order of the calls. */
+    /** Appends a key with a string value to the line. */
     void add(StringBuilder line, String key, String value);
 
-    /** Adds a key and a number. */
+    /** Appends a key with a numeric value to the line. */
     void add(StringBuilder line, String key, Number value);
 
     void end(StringBuilder line);

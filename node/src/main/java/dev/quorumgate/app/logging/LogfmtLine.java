@@ -1,6 +1,6 @@
 package dev.quorumgate.app.logging;
 
-/** {@code key=value key="a value with blanks"}. */
+/** Formats a log line as logfmt, such as {@code key=value key="a value with spaces"}. */
 final class LogfmtLine implements LineFormat {
     @Override
     public void begin(StringBuilder line) {}

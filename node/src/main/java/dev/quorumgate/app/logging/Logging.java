@@ -10,38 +10,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Configures logging. */
+/** Configures Logback for the process, and flushes the log at exit. */
 public final class Logging {
     /** Libraries with many messages at INFO that do not help operators. */
     private static final List<String> CHATTY =
             List.of("org.apache.ratis", "org.eclipse.jetty", "io.javalin", "io.grpc", "io.prometheus");
 
-    /** Libraries that warn about mistakes of clients, who see them in the answer. */
+    /** Loggers that warn about client errors, which the clients already see in the response. */
     private static final List<String> ABOUT_CLIENTS =
             List.of("org.eclipse.jetty.http.HttpParser", "org.eclipse.jetty.util.HostPort");
 
-    /** Libraries that warn at each attempt to connect, with a stack trace. The node reports unreachable members itself. */
+    /**
+     * Loggers that warn with a stack trace on every connection attempt. The node reports unreachable members itself.
+     */
     private static final List<String> ABOUT_UNREACHABLE_MEMBERS = List.of(
             "io.grpc.internal.ManagedChannelImpl", "org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl");
 
-    /** Logs each request at INFO. */
+    /** The name of the access logger, which logs each HTTP request at INFO. */
     private static final String ACCESS = "dev.quorumgate.http.server.AccessLog";
 
     private static final String CONSOLE = "console";
 
     private Logging() {}
 
-    /** Flushes and ends the log. A process must call this or one of the next two methods before it exits. */
+    /** Flushes the log and stops logging. The process must call one of the shutdown methods before it exits. */
     public static void end() {
         console().ifPresent(AsyncConsoleAppender::stop);
     }
 
-    /** Ends the log with an error. Operators and service managers show the last line as the reason for a stop. */
+    /**
+     * Logs a final error and stops logging. Operators and service managers take the last line as the reason for the
+     * exit.
+     */
     public static void endWith(Logger caller, String error) {
         console().ifPresent(console -> console.stopWith(console.line(caller.getName(), Level.ERROR, error)));
     }
 
-    /** Ends the log with plain text. */
+    /** Writes a final unformatted message and stops logging. */
     public static void endWith(String text) {
         console().ifPresent(console -> console.stopWith(text.getBytes(StandardCharsets.UTF_8)));
     }
@@ -58,7 +63,8 @@ public final class Logging {
     }
 
     /**
-     * Turns logging off for commands that work on files. They report errors themselves, and messages of libraries would not help.
+     * Disables logging, for CLI commands that work on data files. The commands report errors themselves, and library
+     * messages would only be noise.
      */
     public static void silence() {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
@@ -87,13 +93,12 @@ public final class Logging {
         Level level = Level.toLevel(log.level().name());
         root.setLevel(level);
         for (String name : CHATTY) {
-            // This holds for the level debug as well. Thousands of lines for a single request would hide those of the
-            // node.
+            // Even at debug level: thousands of library lines per request would bury the node's messages.
             context.getLogger(name).setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
         }
         ABOUT_CLIENTS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
         ABOUT_UNREACHABLE_MEMBERS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-        // This logger has a flag of its own, and does not follow --log.level.
+        // The access log has a separate flag, and ignores --log.level.
         context.getLogger(ACCESS).setLevel(log.access() ? Level.INFO : Level.OFF);
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

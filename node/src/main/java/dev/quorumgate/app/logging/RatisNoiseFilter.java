@@ -7,8 +7,9 @@ import dev.quorumgate.cluster.model.FencingState;
 import java.util.List;
 
 /**
- * Hides the warnings of Ratis that accompany a silent member, a change of the leader, a pause or a catch-up. Other lines report those events. A
- * warning that adds a cause, such as an unknown host or a rejected certificate, passes.
+ * Suppresses the Ratis warnings that accompany an unreachable member, a leader change, a process pause or a catch-up,
+ * because other log lines report these events. Keeps warnings that add a cause, such as an unknown host or a rejected
+ * certificate.
  */
 final class RatisNoiseFilter extends Filter<ILoggingEvent> {
     private static final List<String> PHRASES = List.of(

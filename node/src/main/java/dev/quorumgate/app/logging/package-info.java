@@ -1,6 +1,6 @@
 /**
- * Logs to standard error, one line for each event, in logfmt or JSON with the keys of the Pushgateway. Only this
- * package uses the logging library behind SLF4J. Start at {@link dev.quorumgate.app.logging.Logging}.
+ * Logs one line per event to stderr, in logfmt or JSON, with the same keys as the Pushgateway. Only this package uses
+ * Logback directly. Start reading at {@link dev.quorumgate.app.logging.Logging}.
  */
 @NullMarked
 package dev.quorumgate.app.logging;

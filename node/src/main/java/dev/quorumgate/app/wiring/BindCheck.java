@@ -4,11 +4,11 @@ import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.ListenAddress;
 import java.io.IOException;
 
-/** Checks whether an address is free. */
+/** Checks that this process can bind a listen address, and explains bind failures to the operator. */
 public final class BindCheck {
     private BindCheck() {}
 
-    /** Fails if the address is not free. The message says what to do. */
+    /** Throws if the address cannot be bound, with a message that names the flag and the remedy. */
     public static void require(String flag, ListenAddress address) throws IOException {
         try {
             address.tryToListen();
@@ -17,7 +17,7 @@ public final class BindCheck {
         }
     }
 
-    /** Fails if this process could not listen on the address even if it were free. */
+    /** Throws if this process could not bind the address even if the address were free. */
     public static void requirePermitted(String flag, ListenAddress address) throws IOException {
         try {
             address.requirePermitted();
@@ -26,7 +26,7 @@ public final class BindCheck {
         }
     }
 
-    /** The error for an address that is not free. */
+    /** Returns an exception that explains why the flag's address could not be bound. */
     public static IOException refusal(String flag, ListenAddress address, Exception cause) {
         String reason = address.toSocketAddress().isUnresolved()
                 ? "no host of this name is known; correct it, or the DNS or hosts file of this machine"

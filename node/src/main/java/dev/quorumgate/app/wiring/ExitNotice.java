@@ -5,11 +5,13 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.Futures;
 import java.time.Duration;
 
-/** Sends the other members the reason for which this node exits, so that {@code status} and {@code doctor} can name it. */
+/**
+ * Notifies the other members why this node is exiting, so that {@code status} and {@code doctor} can show the reason.
+ */
 public record ExitNotice(RaftNode node, PeerClient peers) {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Does not wait for the answers. */
+    /** Sends the exit reason to all other members, without waiting for responses. */
     public void send(String reason) {
         node.configuration().all().stream()
                 .filter(member -> !member.id().equals(node.id()))

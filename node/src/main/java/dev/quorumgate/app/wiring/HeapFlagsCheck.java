@@ -11,19 +11,22 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Compares the flags that need memory with the {@link HeapBudgets}. */
+/** Checks that the sizes and limits set by flags fit the heap, as divided by {@link HeapBudgets}. */
 public final class HeapFlagsCheck {
-    /** For the buffers of connections and files. */
+    /** The allowance for network and file buffers. */
     private static final long OTHER_BYTES = 8L << 20;
 
-    /** The least that a group and a series take, so that a warning is never wrong. */
+    /** Lower bounds for the heap used by a group and a series, so that there are no false warnings. */
     private static final int GROUP_BYTES_MIN = 300;
 
     private static final int SERIES_BYTES_MIN = 20;
 
     private HeapFlagsCheck() {}
 
-    /** Fails if there is no room for the buffer that Ratis keeps for its largest log entry. Java limits such buffers to the size of the heap. */
+    /**
+     * Throws if the direct buffer that Ratis keeps for the largest log entry does not fit. By default, the JVM limits
+     * direct memory to the heap size.
+     */
     public static void requireRoom(NodeConfig.Push push) throws IOException {
         long needed = RaftSettings.entryBytesMax(push.commandBytesMax()) + OTHER_BYTES;
         long heap = Runtime.getRuntime().maxMemory();
@@ -34,13 +37,16 @@ public final class HeapFlagsCheck {
         }
     }
 
-    /** Returns all warnings about the flags of this process. */
+    /** Returns the general configuration warnings, followed by the warnings about flags that exceed the heap. */
     public static List<String> withOtherWarnings(NodeConfig config) {
         return Stream.concat(config.warnings().stream(), warnings(config, HeapBudgets.ofThisProcess()).stream())
                 .toList();
     }
 
-    /** Returns a warning for each flag that the operator has set, and whose value does not fit. The defaults adapt to the heap silently. */
+    /**
+     * Returns a warning for each explicitly set flag whose value does not fit the heap. Defaults adapt to the heap
+     * without a warning.
+     */
     static List<String> warnings(NodeConfig config, HeapBudgets plan) {
         long senders = config.otlp().senderBytes();
         long groups = (plan.heapBytes() - HeapBudgets.BASE_BYTES) / GROUP_BYTES_MIN;

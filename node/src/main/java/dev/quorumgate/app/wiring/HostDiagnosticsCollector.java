@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects data about the machine of this node. Thread-safe. */
+/**
+ * Collects diagnostics about this node's host and configuration, such as open files, heap usage and certificates.
+ * Thread-safe.
+ */
 public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics> {
     private static final Logger logger = LoggerFactory.getLogger(HostDiagnosticsCollector.class);
 
@@ -93,8 +96,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     }
 
     /**
-     * The certificates in use for clients, and those in the files for nodes and operators, which are loaded when they
-     * change.
+     * Describes the HTTP certificate in use, and the node and operator certificates on disk, which the node reloads
+     * when they change.
      */
     private List<HostDiagnostics.Certificate> certificates() {
         List<HostDiagnostics.Certificate> certificates = new ArrayList<>();
@@ -127,7 +130,10 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 use, file, path.firstToExpire().getSubjectX500Principal().getName(), path.expiry(), missingHost);
     }
 
-    /** The JVM needs a descriptor to count the descriptors, so it fails when all are in use. */
+    /**
+     * Returns the number of open file descriptors. Returns the limit if counting fails, because the JVM needs a free
+     * descriptor to count them.
+     */
     private static long openFiles(UnixOperatingSystemMXBean system) {
         try {
             return system.getOpenFileDescriptorCount();

@@ -21,11 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Starts the threads that propose commands while this node leads. */
+/** Starts the background threads that propose commands while this node is the leader. */
 public final class LeaderTasks {
     private LeaderTasks() {}
 
-    /** Runs the {@link Expirer}, the {@link RunPruner}, the {@link GaugeSumRecounter} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
+    /**
+     * Starts the thread that runs the {@link Expirer}, {@link RunPruner}, {@link GaugeSumRecounter} and
+     * {@link EmptyLabelMerger}. The outcomes of their commands are logged and counted in metrics.
+     */
     public static SingleThreadExecutor startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Client leader = Client.operator(new Actor("(leader)", node.id().name()));
         CommandLog counting =

@@ -7,7 +7,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns at the start of a node that lacks the users of the access rules, which it gets from the cluster or from a backup. */
+/**
+ * Warns at startup if the node's web configuration lacks the users that the access rules need. The two can differ,
+ * because the rules come from the cluster or from a backup.
+ */
 public final class MissingUsersCheck {
     private static final Logger logger = LoggerFactory.getLogger(MissingUsersCheck.class);
 

@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements operators' commands with the Raft part of this node and with requests to other nodes. */
+/** Implements cluster administration using the local Raft node and RPCs to other members. */
 public final class NodeAdmin implements ClusterAdmin, Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeAdmin.class);
 
     private static final Duration COMPARISON_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Extra time after which a request counts as hanging. */
+    /** The extra time beyond its timeout after which a request is considered hung. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private static final String OLDER_VERSION = "runs an older version, which does not support this request";
@@ -52,13 +52,20 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     private final NodeAlarms alarms;
     private final MemberReportCollector survey = new MemberReportCollector(this::reportWithRefusedPushes);
 
-    /** Creates reports. Futures complete on threads of the network or on the thread that applies log entries, which must not wait. */
+    /**
+     * Builds status reports, because the futures complete on network threads or the Raft apply thread, which must not
+     * block.
+     */
     private final SingleThreadExecutor thread = new SingleThreadExecutor("node-admin");
 
-    /** Appends marks. That may block for the log, and reports must not wait for it. */
+    /** Appends barrier entries on a separate thread, because appending may block and must not delay status reports. */
     private final SingleThreadExecutor marking = new SingleThreadExecutor("node-marks");
 
-    /** @param drain drains this node or ends that, and returns whether it was drained before */
+    /**
+     * Creates the local node's {@link ClusterAdmin}.
+     *
+     * @param drain drains or undrains this node, and returns whether it was drained before
+     */
     public NodeAdmin(
             Supplier<String> clusterId,
             NodeReporter reporter,
@@ -89,7 +96,10 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return node.leader();
     }
 
-    /** The members that this node knows. A node that is alone may have a new address, which the log gets with the next change. */
+    /**
+     * Returns the membership as known to this node. A single node is listed with its current address, because the Raft
+     * log records a new address only with the next membership change.
+     */
     @Override
     public ClusterConfiguration configuration() {
         ClusterConfiguration now = node.configuration();
@@ -102,7 +112,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return reporter.report();
     }
 
-    /** The report of this node, when it has applied a log index or the time is up. */
+    /** Returns this node's status report once the given log index has been applied or the timeout has expired. */
     public CompletableFuture<NodeReport> reportAt(long appliedIndex, boolean withRefusedPushes, Duration timeout) {
         CompletableFuture<Boolean> reached =
                 appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.reached(appliedIndex, timeout);

@@ -44,8 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the watches of this node, and connects them to operators and the other members. A watch checks one cause, such as a full disk, and raises
- * or clears its alarm on the {@link AlarmRegistry}. The watches need several threads, because a hanging disk or a full collection blocks some of them.
+ * Starts this node's monitors, and connects them to admin RPCs and to notifications from other members. Each monitor
+ * checks one condition, such as a full disk, and raises or clears its alarm in the {@link AlarmRegistry}. The monitors
+ * use several threads, because a hung disk or a full GC blocks some of them.
  */
 public final class NodeAlarms implements PeerNotifications {
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
@@ -66,21 +67,25 @@ public final class NodeAlarms implements PeerNotifications {
     private final LeaderMonitor leaders;
     private final LeaderControlLoop round;
 
-    /** Bound later, because the backups that read snapshots also report damage here. */
+    /**
+     * Set after construction, because {@link NodeBackups}, which performs the check, also reports corruption to this
+     * class.
+     */
     private volatile BooleanSupplier snapshotCheck = () -> false;
 
     /**
-     * What the watches need to know of the certificates and the web configuration.
+     * Supplies the status of the certificate files and the web configuration file to the monitors.
      *
-     * @param problem why the files on disk cannot be loaded; empty if they can
-     * @param certificateEnd when the certificate for other members expires; empty without TLS
+     * @param problem the reason why the files on disk cannot be loaded, or empty if they are valid
+     * @param certificateEnd the expiry time of the node-to-node certificate, or empty without TLS
      */
     public record WatchedFiles(Supplier<Optional<String>> problem, Supplier<Optional<Instant>> certificateEnd) {}
 
     /**
-     * Starts all watches.
+     * Starts all monitors.
      *
-     * @param watches gets each watch as it starts, because the node may be stopped before this returns
+     * @param watches registers each monitor as it starts, because the node may be stopped before the constructor
+     *     returns
      */
     public NodeAlarms(
             NodeConfig config,
@@ -139,17 +144,23 @@ public final class NodeAlarms implements PeerNotifications {
         return heapUse.report();
     }
 
-    /** Why this node refuses pushes that it could store; empty if it does not, or if another node leads. */
+    /**
+     * Returns why this node rejects pushes, either as the leader or because another cluster lists it as a member, or
+     * empty if neither applies.
+     */
     Optional<String> refusesPushesBecause() {
         return admission.refusesPushesBecause().or(foreignMembership::refusal);
     }
 
-    /** The disk space at the last check. */
+    /** Returns the most recently measured disk space. */
     public NodeReport.Disk disk() {
         return disk.latest();
     }
 
-    /** The node continues with the files that it has loaded before, so without an alarm a mistake would appear only when its next start fails. */
+    /**
+     * Raises an alarm while a certificate or configuration file is invalid. The node keeps using the previously loaded
+     * files, so the error would otherwise go unnoticed until the next startup fails.
+     */
     private void checkFiles() {
         Optional<String> problem = fileProblem.get();
         if (problem.isPresent()) {
@@ -199,7 +210,7 @@ public final class NodeAlarms implements PeerNotifications {
         }
     }
 
-    /** A snapshot has damaged files, so the next start would fail. */
+    /** Raises the CORRUPT alarm for a snapshot with corrupt files, which would make the next startup fail. */
     public void damaged(String detail) {
         board.raise(
                 Alarm.Kind.CORRUPT,
@@ -209,17 +220,17 @@ public final class NodeAlarms implements PeerNotifications {
                         + " start again, so first copy its groups to a new node: quorumgate import");
     }
 
-    /** Checks whether the cause of an alarm is gone, and then clears the alarm. */
+    /** Returns whether an alarm's cause is resolved, and if so clears the alarm, except in a dry run. */
     boolean recheck(Alarm alarm, boolean dryRun) {
         boolean isGone = switch (alarm.kind()) {
             case NOSPACE -> disk.hasRoom();
             case CLOCK_SKEW -> round.isClockRight(alarm.member());
             case CORRUPT -> snapshotCheck.getAsBoolean();
-            case DIVERGED -> false; // the next comparison decides
+            case DIVERGED -> false; // decided by the next replica comparison
             case SLOW_DISK -> syncs.isFine();
             case NOMEMORY -> heap.hasRoom();
             case BAD_CONFIG -> fileProblem.get().isEmpty();
-            case NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // the next round decides
+            case NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // decided by the next periodic check
         };
         if (isGone && !dryRun) {
             board.clear(alarm.kind(), alarm.member());
@@ -227,7 +238,7 @@ public final class NodeAlarms implements PeerNotifications {
         return isGone;
     }
 
-    /** Sets the check of whether the newest snapshot is readable. */
+    /** Sets the function that checks whether the newest snapshot is readable. */
     public void checkSnapshotsBy(BooleanSupplier check) {
         snapshotCheck = check;
     }

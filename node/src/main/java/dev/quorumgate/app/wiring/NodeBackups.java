@@ -23,13 +23,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes backups of this node: a snapshot with everything acknowledged, which is read while the node continues. */
+/**
+ * Writes backups from a local snapshot while the node keeps serving. A backup includes every acknowledged write, unless
+ * the caller allows stale data.
+ */
 public final class NodeBackups implements BackupSource {
     private static final Logger logger = LoggerFactory.getLogger(NodeBackups.class);
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** each check reads the whole store */
+    /** Allows one snapshot check at a time, because each check reads the whole store. */
     private final Semaphore check = new Semaphore(1);
 
     private final String node;
@@ -46,7 +49,7 @@ public final class NodeBackups implements BackupSource {
         this.damage = damage;
     }
 
-    /** Whether a current snapshot is readable. */
+    /** Returns whether a current snapshot can be read completely. Returns false if another check is in progress. */
     public boolean isReadable() {
         if (!check.tryAcquire()) {
             logger.info("a check of the newest snapshot is already in progress");

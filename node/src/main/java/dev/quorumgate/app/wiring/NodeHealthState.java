@@ -9,9 +9,9 @@ import dev.quorumgate.http.server.ReadMemoryBudget;
 import java.time.Clock;
 
 /**
- * The condition of this node: its alarms, its use of the heap, and which pushes it admits. Replication reads it, and the watches of {@link
- * NodeAlarms}, which need replication, update it. Creating it before both breaks that cycle, at the price of one callback that is bound later.
- * Thread-safe.
+ * Holds this node's alarms, heap usage and push admission state. Replication reads this state, and the monitors in
+ * {@link NodeAlarms}, which depend on replication, update it. Creating this object first breaks the dependency cycle,
+ * at the cost of one late-bound callback. Thread-safe.
  */
 public final class NodeHealthState {
     private final AlarmRegistry board;
@@ -21,7 +21,7 @@ public final class NodeHealthState {
     private volatile Runnable poll = () -> {};
 
     public NodeHealthState(NodeConfig config, HeapBudgets heap, Clock clock) {
-        // A leader decides at once: a second of further pushes could fill the rest of its heap or disk.
+        // The leader must react to an alarm immediately, because another second of pushes could fill its heap or disk.
         board = new AlarmRegistry(clock, this::askMembers);
         heapUse = new HeapUsage(heap, config.otlp().senderBytes());
         readMemory = new ReadMemoryBudget(heap);
@@ -46,7 +46,10 @@ public final class NodeHealthState {
         return admission;
     }
 
-    /** Asks the other members now instead of within a second. Does nothing until the watches have started. */
+    /**
+     * Polls the other members for status reports now, instead of within a second. Does nothing until the monitors have
+     * started.
+     */
     public void askMembers() {
         poll.run();
     }

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Creates the report of this node. Thread-safe. */
+/** Builds this node's status report, for other members and for operators. Thread-safe. */
 public final class NodeReporter {
     private final Supplier<Member> self;
     private final String version;

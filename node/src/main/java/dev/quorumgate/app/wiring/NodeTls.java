@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificates of a node: for connections between members, and for its admin port, which may have different ones. */
+/** A node's TLS certificates for node-to-node connections and for the admin port, which may use separate files. */
 public final class NodeTls implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeTls.class);
 
@@ -33,9 +33,9 @@ public final class NodeTls implements Closeable {
     }
 
     /**
-     * Reads the files, and watches them from now on; empty without TLS.
+     * Loads the certificate files, and reloads them whenever they change. Returns empty if TLS is not configured.
      *
-     * @throws IOException if they are unusable
+     * @throws IOException if the files are unreadable or invalid
      */
     public static Optional<NodeTls> open(NodeConfig.Cluster flags) throws IOException {
         if (flags.tls().isEmpty()) {
@@ -70,27 +70,27 @@ public final class NodeTls implements Closeable {
         return tls;
     }
 
-    /** When the certificates in use expire, by who sees them. */
+    /** Returns the expiry times of the certificates in use, keyed by audience: "nodes" or "operators". */
     public Map<String, Instant> ends() {
         return Map.of("nodes", members.expiry(), "operators", operators.expiry());
     }
 
-    /** When the certificate for other members expires. */
+    /** Returns the expiry time of the node-to-node certificate. */
     public Instant endForMembers() {
         return members.expiry();
     }
 
-    /** The problem of the current files; empty if there is none. */
+    /** Returns why the certificate files on disk cannot be used, or empty if they are valid. */
     public Optional<String> problem() {
         return all.stream().map(ReloadingTls::problem).flatMap(Optional::stream).findFirst();
     }
 
-    /** For connections between members. */
+    /** Returns the TLS configuration for connections between members. */
     public MutualTls members() {
         return rpc.members();
     }
 
-    /** For the admin port, and for calls to other admin ports. */
+    /** Returns the TLS configuration for the admin port, and for calls to other members' admin ports. */
     public RpcTls rpc() {
         return rpc;
     }

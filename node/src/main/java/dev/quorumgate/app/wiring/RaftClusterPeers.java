@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Connects the report poller and the leader's round to Raft and to the peer client. */
+/** Gives {@code ReportPoller} and {@code LeaderControlLoop} access to the local Raft node and to the other members. */
 final class RaftClusterPeers implements ClusterPeers {
     private final RaftNode node;
     private final PeerClient peers;

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a backup whenever the newest one in the directory is an interval old. So a restart neither adds a backup nor postpones one. Only its
- * own thread touches the directory, and no other thread waits for that, because a mount can hang.
+ * Takes a backup whenever the newest file in the backup directory is older than the backup interval, so a restart does
+ * not affect the schedule. Because a mount can hang, only a dedicated thread accesses the directory, and no other
+ * thread waits for it.
  */
 public final class ScheduledBackups {
     private static final Logger logger = LoggerFactory.getLogger(ScheduledBackups.class);
@@ -50,7 +51,7 @@ public final class ScheduledBackups {
     private final Supplier<Instant> clock;
     private final LongSupplier nanoTime;
 
-    /** Limits the rate of attempts, also if the clock jumps back and forth. */
+    /** Rate-limits backup attempts, even if the wall clock jumps back and forth. */
     private long pausedUntilNanos;
 
     private volatile OptionalLong busySinceNanos = OptionalLong.empty();
@@ -89,7 +90,7 @@ public final class ScheduledBackups {
         };
     }
 
-    /** Any thread may call this. It does not touch the directory. */
+    /** Returns the backup status without accessing the backup directory. Safe to call from any thread. */
     public BackupStatus status() {
         return new BackupStatus(settings.directory(), settings.interval(), newest, stall().or(() -> failure));
     }
@@ -102,7 +103,6 @@ public final class ScheduledBackups {
                 : Optional.empty();
     }
 
-    /** Takes a backup if one is due. */
     void check(BackupDirectory directory) {
         busySinceNanos = OptionalLong.of(nanoTime.getAsLong());
         try {
@@ -127,7 +127,10 @@ public final class ScheduledBackups {
         }
     }
 
-    /** An empty backup does not postpone the first one with groups. Neither does one from the future, after the clock was set back. */
+    /**
+     * Returns whether a new backup is due. Empty backups are ignored once the node has groups. A backup is also due if
+     * the newest file is dated in the future, because the clock was set back.
+     */
     private boolean isDue(List<BackupDirectory.Entry> entries) {
         boolean needsGroups = hasGroups.getAsBoolean();
         return entries.stream()
@@ -142,7 +145,7 @@ public final class ScheduledBackups {
         Instant begun = clock.get();
         pause(atMostHalfAnInterval(RETRY_PAUSE));
         try {
-            directory.prune(settings.keep()); // so that a lower --backup.keep makes room in a full directory
+            directory.prune(settings.keep()); // lets a lower --backup.keep free space in a full directory
         } catch (IOException e) {
             logger.debug("cannot delete an old backup; retrying after the new backup", e);
         }
@@ -183,7 +186,7 @@ public final class ScheduledBackups {
     }
 
     private void fail(String cause) {
-        // A directory that comes back without its files needs a backup soon.
+        // Retry soon, because the directory may become available again without its files.
         if (pausedUntilNanos - nanoTime.getAsLong() > RETRY_PAUSE.toNanos()) {
             pause(Duration.ZERO);
         }

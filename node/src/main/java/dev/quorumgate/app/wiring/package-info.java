@@ -1,4 +1,7 @@
-/** Implements the interfaces of one top-level package with classes from the others. */
+/**
+ * Adapters that connect the top-level packages, by implementing one package's interfaces with classes from other
+ * packages.
+ */
 @NullMarked
 package dev.quorumgate.app.wiring;
 

@@ -16,25 +16,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs calls on the threads {@code admin-N}, because the network threads must not block. The number of concurrent calls is
- * limited; further ones are refused immediately.
+ * Runs admin RPCs on a bounded pool of {@code admin-N} threads, because gRPC's network threads must not block. An RPC
+ * is rejected immediately if all threads are busy and the queue is full.
  */
 public final class BoundedRpcExecutor implements Closeable {
     private static final int THREADS = 16;
     private static final int WAITING = 16;
-    /** Few enough to leave threads for other calls. */
+    /** Limits concurrent long-running RPCs, so that threads remain for other RPCs. */
     private static final int LONG_CALLS = 4;
 
     private final ExecutorService threads;
     private final Semaphore longCalls = new Semaphore(LONG_CALLS);
     private final GrpcErrors errors;
 
-    /** The work of a call, with its time limit. */
+    /** Computes the response of a unary RPC within the RPC's deadline. */
     public interface Work<A> {
         A run(CallDeadline deadline) throws Exception;
     }
 
-    /** The work of a call with several responses. */
+    /** Sends the responses of a server-streaming RPC within the RPC's deadline. */
     public interface StreamingWork<A> {
         void run(CallDeadline deadline, FlowControlledStream<A> out) throws Exception;
     }
@@ -52,12 +52,12 @@ public final class BoundedRpcExecutor implements Closeable {
         this.threads = pool;
     }
 
-    /** Runs a call with one response. */
+    /** Runs a unary RPC on the pool, and sends the response or error to the observer. */
     public <A> void answer(StreamObserver<A> observer, Work<A> work) {
         stream(observer, (deadline, out) -> out.send(work.run(deadline)));
     }
 
-    /** Runs a call with several responses. */
+    /** Runs a server-streaming RPC on the pool, and sends the responses or error to the observer. */
     public <A> void stream(StreamObserver<A> observer, StreamingWork<A> work) {
         FlowControlledStream<A> out = new FlowControlledStream<>((ServerCallStreamObserver<A>) observer);
         Runnable task = Context.current().wrap(() -> run(out, work));
@@ -71,7 +71,9 @@ public final class BoundedRpcExecutor implements Closeable {
         }
     }
 
-    /** Like {@link #stream}, for calls that may take minutes. */
+    /**
+     * Runs a server-streaming RPC that may take minutes. Rejects the RPC if too many long-running RPCs are in progress.
+     */
     public <A> void streamLong(StreamObserver<A> observer, StreamingWork<A> work) {
         stream(observer, (deadline, out) -> {
             if (!longCalls.tryAcquire()) {
@@ -98,7 +100,7 @@ public final class BoundedRpcExecutor implements Closeable {
         } catch (Exception e) {
             out.fail(errors.of(Futures.cause(e)));
         } catch (Error e) {
-            out.fail(errors.of(e)); // otherwise the caller would wait in vain
+            out.fail(errors.of(e)); // otherwise the client would keep waiting
             throw e;
         }
     }

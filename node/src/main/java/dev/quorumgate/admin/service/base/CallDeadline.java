@@ -8,7 +8,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The time limit of a call. It ends shortly before the client's deadline, so that the client gets the answer in time. */
+/**
+ * The server-side deadline of an admin RPC. It expires shortly before the client's deadline, so that the response
+ * reaches the client in time.
+ */
 public final class CallDeadline {
     private static final Duration FOR_THE_RESPONSE = Duration.ofMillis(150);
 
@@ -18,7 +21,7 @@ public final class CallDeadline {
         this.deadline = deadline;
     }
 
-    /** The limit of the call in the current context. */
+    /** Returns the deadline of the RPC in the current gRPC context. */
     public static CallDeadline ofCall() {
         Deadline deadline = Context.current().getDeadline();
         if (deadline == null) {
@@ -27,7 +30,7 @@ public final class CallDeadline {
         return new CallDeadline(deadline.offset(-FOR_THE_RESPONSE.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    /** Never negative. */
+    /** Returns the remaining time, or zero if the deadline has expired. */
     public Duration left() {
         return Duration.ofNanos(Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
     }
@@ -36,18 +39,21 @@ public final class CallDeadline {
         return deadline.isExpired();
     }
 
-    /** The remaining time, but at most {@code most}. */
+    /** Returns the remaining time, capped at the given limit. */
     public Duration upTo(Duration most) {
         Duration left = left();
         return left.compareTo(most) < 0 ? left : most;
     }
 
-    /** The time limit for another node. It is a little shorter, so that its error message arrives in time. */
+    /**
+     * Returns the timeout for a call to another node. The timeout is slightly shorter than the remaining time, so that
+     * the other node's error message arrives in time.
+     */
     public Duration leftForAnother() {
         return left().multipliedBy(9).dividedBy(10);
     }
 
-    /** Waits for a result, and throws the failure if there is one. */
+    /** Waits for the future until the deadline. Returns its result, or throws the cause of its failure. */
     public <T> T await(CompletableFuture<T> future) throws Exception {
         try {
             return future.get(left().toNanos(), TimeUnit.NANOSECONDS);

@@ -18,9 +18,12 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
-/** Runs calls on the leader or on a certain member. A node that receives a forwarded call runs it or refuses it, and never forwards it again. */
+/**
+ * Runs admin RPCs on the leader or on a named member, and forwards them if that is another node. An RPC is forwarded
+ * only one hop: the receiver either runs or rejects it.
+ */
 public final class CallForwarder {
-    /** Time to find a leader that a majority confirms. An election is shorter. */
+    /** The timeout for finding a leader that a quorum confirms. Longer than an election. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
     private static final long PAUSE_MILLIS = 50;
@@ -33,12 +36,12 @@ public final class CallForwarder {
         this.channels = channels;
     }
 
-    /** Runs a call here or on another node. */
+    /** Runs an RPC on the given member, which may be the local node. */
     interface Place<R> {
         R run(Member member, boolean isHere) throws Exception;
     }
 
-    /** Runs a call on the leader. If the leader changes in the meantime, the new one gets the call. */
+    /** Runs a unary RPC on the leader. Retries on the new leader if leadership changes in the meantime. */
     public <Q, A> A byLeader(
             MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, BoundedRpcExecutor.Work<A> here)
             throws Exception {
@@ -46,7 +49,7 @@ public final class CallForwarder {
                 deadline, (leader, isHere) -> isHere ? here.run(deadline) : call(leader, method, request, deadline));
     }
 
-    /** Like {@link #byLeader}, for calls with several responses. */
+    /** Runs a server-streaming RPC on the leader, with the same retries as {@link #byLeader}. */
     public <Q, A> void streamedByLeader(
             MethodDescriptor<Q, A> method,
             Q request,
@@ -64,7 +67,7 @@ public final class CallForwarder {
         });
     }
 
-    /** Runs a call on the member of this name. */
+    /** Runs a unary RPC on the named member, which may be the local node. */
     public <Q, A> A by(
             String name,
             MethodDescriptor<Q, A> method,
@@ -88,7 +91,7 @@ public final class CallForwarder {
         return members.named(name).orElseThrow(() -> GrpcErrors.noMember(members, name));
     }
 
-    /** Runs a call on another member. */
+    /** Forwards a unary RPC to another member, and returns the response. */
     public <Q, A> A call(Member member, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline)
             throws MemberUnreachableException {
         try {
@@ -98,7 +101,7 @@ public final class CallForwarder {
         }
     }
 
-    /** Runs a call on another member and forwards its answers. */
+    /** Forwards a server-streaming RPC to another member, and relays the responses to {@code out}. */
     public <Q, A> void pipe(
             Member member, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, FlowControlledStream<A> out)
             throws MemberUnreachableException, InterruptedException {
@@ -153,11 +156,16 @@ public final class CallForwarder {
         return new NotLeaderException("the leader has changed; try again");
     }
 
-    /** The error of another member. If the member was not reached, or the connection broke during the call, the text says so. */
+    /**
+     * Translates the failure of a forwarded RPC. A connection lost during the RPC is reported as an unknown outcome,
+     * and other errors are returned unchanged.
+     *
+     * @throws MemberUnreachableException if the request was never sent
+     */
     private static StatusRuntimeException error(Member member, StatusRuntimeException failure)
             throws MemberUnreachableException {
         Status status = failure.getStatus();
-        // Only failures on this side have a cause. gRPC uses UNKNOWN if the connection is closed during the call.
+        // Only local failures have a cause. gRPC uses UNKNOWN if the connection closes during the call.
         boolean isConnectionFailure = status.getCause() != null
                 && (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.UNKNOWN);
         if (!isConnectionFailure) {

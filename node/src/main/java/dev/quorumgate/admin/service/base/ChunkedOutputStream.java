@@ -8,7 +8,10 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.function.Function;
 
-/** Sends the written bytes in parts, and blocks while the receiver is busy. */
+/**
+ * An output stream that sends its bytes in chunks, as the responses of a streaming RPC. Writes block while the receiver
+ * is not ready.
+ */
 public final class ChunkedOutputStream<A> extends OutputStream {
     public static final int PART_BYTES = 256 << 10;
 

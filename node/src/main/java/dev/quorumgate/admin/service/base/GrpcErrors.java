@@ -34,17 +34,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts failures to the gRPC errors that {@code admin.proto} lists. */
+/** Converts exceptions to the gRPC errors that {@code admin.proto} documents. */
 public final class GrpcErrors {
     private static final Logger logger = LoggerFactory.getLogger(GrpcErrors.class);
 
-    /** Marks, in the trailers, a call that has to go to the leader. */
+    /** The trailer that indicates that an RPC must be retried on the leader. */
     private static final Metadata.Key<String> NOT_LEADER =
             Metadata.Key.of("quorumgate-not-leader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Supplier<String> clusterId;
 
-    /** @param clusterId id of the cluster, which operators need to force a change */
+    /**
+     * Creates the error converter.
+     *
+     * @param clusterId supplies the cluster ID, which operators need to force a rejected change
+     */
     public GrpcErrors(Supplier<String> clusterId) {
         this.clusterId = clusterId;
     }
@@ -62,7 +66,7 @@ public final class GrpcErrors {
         return Status.INVALID_ARGUMENT.withDescription(what).asRuntimeException();
     }
 
-    /** Whether a forwarded call reached a node that does not lead. */
+    /** Returns whether a forwarded RPC failed because the receiver is not the leader. */
     static boolean isNotLeader(StatusRuntimeException failure) {
         Metadata trailers = failure.getTrailers();
         return trailers != null && trailers.containsKey(NOT_LEADER);
@@ -93,7 +97,7 @@ public final class GrpcErrors {
             return status(Code.INVALID_ARGUMENT, text, null);
         }
         if (failure instanceof IOException) {
-            return status(Code.UNAVAILABLE, text, null); // of another node, or of the disk of this node
+            return status(Code.UNAVAILABLE, text, null); // from another node, or from the local disk
         }
         if (failure instanceof CancellationException) {
             return status(Code.CANCELLED, text, null); // the caller has disconnected
@@ -106,7 +110,7 @@ public final class GrpcErrors {
     }
 
     private StatusRuntimeException of(RequestException refusal) {
-        // The advice around a failure of the log is meant for HTTP clients.
+        // Omit the advice that explanation() adds to a Raft log failure, because it is meant for HTTP clients.
         String text = refusal.logFailure().map(Exception::getMessage).orElse(refusal.explanation());
         return switch (refusal.reason()) {
             case MALFORMED, UNSUPPORTED_TYPE, PUSH_LIMIT, TOO_LARGE -> invalid(text);

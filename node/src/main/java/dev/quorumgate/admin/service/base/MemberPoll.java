@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import java.time.Duration;
 
-/** Asks all members for their reports and waits for the answers. */
+/** Requests a status report from every member, and blocks until all have responded or timed out. */
 public final class MemberPoll {
     public static final Duration TIME = Duration.ofMillis(1500);
 
@@ -14,7 +14,10 @@ public final class MemberPoll {
         return ask(admin, 0, deadline.upTo(TIME));
     }
 
-    /** The members answer when they have applied a log index, or shortly before the time is up. */
+    /**
+     * Collects the members' status reports. Each member responds once it has applied the given log index, or shortly
+     * before the timeout.
+     */
     public static ClusterView ask(ClusterAdmin admin, long appliedIndex, Duration time) {
         return ClusterView.gather(admin, appliedIndex, time).join();
     }

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the operator of an admin call, for the audit log. */
+/** A gRPC interceptor that identifies the operator who made an admin RPC, for the audit log. */
 public final class OperatorIdentity implements ServerInterceptor {
     private static final Metadata.Key<byte[]> USER =
             Metadata.Key.of("quorumgate-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -37,7 +37,7 @@ public final class OperatorIdentity implements ServerInterceptor {
         return Client.operator(current());
     }
 
-    /** Returns a channel that names the current operator to another node. */
+    /** Returns a channel that sends the current operator's identity in the headers of forwarded RPCs. */
     static Channel naming(Channel channel) {
         Metadata headers = new Metadata();
         headers.put(USER, current().user().getBytes(StandardCharsets.UTF_8));
@@ -53,7 +53,7 @@ public final class OperatorIdentity implements ServerInterceptor {
                 String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
                         .replaceFirst(".*/", ""));
         byte[] user = headers.get(USER);
-        // Any caller could send these headers, so the log also names the peer.
+        // Any caller could forge these headers, so the audit log also names the peer.
         Actor actor = user == null
                 ? peer
                 : new Actor(

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.service.base;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.QuorumSafety;
 
-/** Converts the safety of a quorum to messages. */
+/** Converts {@link QuorumSafety} and {@link QuorumChange} to protobuf messages. */
 public final class QuorumMessages {
     private QuorumMessages() {}
 

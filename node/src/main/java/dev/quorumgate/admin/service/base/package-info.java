@@ -1,4 +1,7 @@
-/** What all admin calls share: deadlines, errors, forwarding to other nodes, and the audit log. */
+/**
+ * Infrastructure shared by all admin RPCs: deadlines, error mapping, forwarding to other nodes, and the operator's
+ * identity for the audit log.
+ */
 @NullMarked
 package dev.quorumgate.admin.service.base;
 

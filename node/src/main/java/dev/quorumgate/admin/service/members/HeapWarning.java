@@ -9,12 +9,12 @@ import dev.quorumgate.common.text.ByteCount;
 import java.util.function.LongSupplier;
 
 /**
- * Warns of a new node whose heap is so small that the trash of all members shrinks.
+ * Warns if a joining node's heap is so small that adding the node would shrink the trash on all members.
  *
- * @param trashBytes the room that the trash has now, so ask before the node is added
+ * @param trashBytes supplies the current trash capacity, so the check must run before the node is added
  */
 record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
-    /** Returns the warning; empty if there is no reason for one, or if the node does not report its heap. */
+    /** Returns the warning for a joining node, or an empty string if its heap is large enough or was not reported. */
     String about(Member node) {
         return admin.reportOf(node, 0, MemberPoll.TIME)
                 .thenApply(report ->
@@ -26,7 +26,7 @@ record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
     private String text(Member node, HeapBudgets plan) {
         long before = trashBytes.getAsLong();
         long after = plan.bytesOf(HeapBudgets.Part.TRASH);
-        // Machines of the same size have slightly different heaps.
+        // Tolerate 1%, because machines of the same size have slightly different heaps.
         if (after >= before - before / 100) {
             return "";
         }

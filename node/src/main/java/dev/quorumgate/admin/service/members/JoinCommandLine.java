@@ -9,20 +9,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The command that starts a new node like this one. Without the same flags, the new node would have no password, or other limits and paths.
- * Words in capitals are for the operator to replace.
+ * Builds the command line that starts a joining node with the same settings as the local node. Without the same flags,
+ * the new node would lack basic auth, or have different limits and paths. Uppercase words are placeholders for the
+ * operator to replace.
  *
- * @param flags the flags of this node that are not specific to it
+ * @param flags the local node's flags, except node-specific flags
  */
 record JoinCommandLine(Member self, List<String> flags) {
     private static final String LISTEN = "--web.listen-address=";
     private static final String URL = "--web.external-url=";
 
-    /** A flag with an address or a URL. */
+    /** Matches a flag whose value is an address or a URL. */
     private static final Pattern ADDRESS =
             Pattern.compile("(?<before>[^=]+=(\\w+://)?)(?<host>\\[[^]]*]|[^:/]*)(?<port>:\\d+)?(?<after>.*)");
 
-    /** @param join the flag that names the members */
+    /**
+     * Returns the command line that starts the given node.
+     *
+     * @param join the complete {@code --cluster.join} flag
+     */
     String of(Member node, String join) {
         List<String> line = new ArrayList<>(List.of("--cluster.node-id=" + node.name(), join));
         line.addAll(addresses(node));
@@ -34,7 +39,10 @@ record JoinCommandLine(Member self, List<String> flags) {
         return new ServeCommandLine(line).toString();
     }
 
-    /** A node on another machine chooses where it listens, because its host name may resolve to loopback there. */
+    /**
+     * Returns the node's Raft and admin address flags. Only a loopback node gets listen addresses, because a host name
+     * may resolve to loopback on its own machine.
+     */
     private static List<String> addresses(Member node) {
         String advertised = "--cluster.advertise-address=" + node.raftAddress();
         if (Member.isLoopback(node.host())) {
@@ -48,7 +56,10 @@ record JoinCommandLine(Member self, List<String> flags) {
                 : List.of(advertised, "--admin.advertise-address=" + node.adminAddress());
     }
 
-    /** Replaces the HTTP addresses of this node. The URL of a load balancer is the same for all nodes. */
+    /**
+     * Rewrites a flag that contains the local node's HTTP address for the new node. A load balancer's URL is kept,
+     * because all nodes share it.
+     */
     private String adapted(String flag, Member node) {
         Matcher address = ADDRESS.matcher(flag);
         if (!(flag.startsWith(LISTEN) || flag.startsWith(URL)) || !address.matches()) {
@@ -60,7 +71,12 @@ record JoinCommandLine(Member self, List<String> flags) {
             return flag;
         }
         boolean isOnEachMachine = host.matches("|0\\.0\\.0\\.0|\\[::1?]|localhost|127\\..*");
-        String newHost = isOwnHost ? hostOf(node) : isOnEachMachine || sharesMachine(node) ? host : "ITS_HOST";
+        String newHost = "ITS_HOST";
+if (isOwnHost) {
+newHost = hostOf(node);
+} else if (isOnEachMachine || sharesMachine(node)) {
+newHost = host;
+}
         String port = sharesMachine(node) ? ":HTTP_PORT" : Objects.requireNonNullElse(address.group("port"), "");
         return address.group("before") + newHost + port + address.group("after");
     }
@@ -69,7 +85,7 @@ record JoinCommandLine(Member self, List<String> flags) {
         return hostOf(node).equals(hostOf(self));
     }
 
-    /** With brackets, if it is an IPv6 address. */
+    /** Returns the host of the member's Raft address, in brackets if it is an IPv6 address. */
     private static String hostOf(Member member) {
         return member.raftAddress().substring(0, member.raftAddress().lastIndexOf(':'));
     }

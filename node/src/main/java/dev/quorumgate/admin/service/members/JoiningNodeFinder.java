@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds the nodes that wait to be added, and provides the command that starts one. */
+/** Finds nodes that are waiting to be added to the cluster, and builds the command line that starts a joining node. */
 final class JoiningNodeFinder {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[[^\\]]+\\]|[^:\\[\\]]+):\\d{1,5}");
@@ -31,7 +31,7 @@ final class JoiningNodeFinder {
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
     private static final int RANDOM = 4;
 
-    /** Longer than Kubernetes answers with the previous address of a pod, or with none. */
+    /** Longer than Kubernetes DNS keeps returning a pod's previous address, or no address. */
     private static final Duration DNS_CACHE = Duration.ofSeconds(45);
 
     private final Membership membership;
@@ -44,7 +44,11 @@ final class JoiningNodeFinder {
         this.start = start;
     }
 
-    /** @throws io.grpc.StatusRuntimeException if the name or an address is invalid */
+    /**
+     * Validates the requested member's name and addresses.
+     *
+     * @throws io.grpc.StatusRuntimeException if the name or an address is invalid
+     */
     static void check(MemberAddress wanted) {
         if (!NAME.matcher(wanted.getName()).matches()) {
             throw GrpcErrors.invalid("'" + wanted.getName() + "' is not a valid member name");
@@ -62,7 +66,10 @@ final class JoiningNodeFinder {
                 && member.adminAddress().equals(wanted.getAdminAddress());
     }
 
-    /** A member whose id is still unknown, because that depends on its data directory. */
+    /**
+     * Returns a member with a placeholder ID, because the real ID depends on the node's data directory and is not yet
+     * known.
+     */
     static Member placeholder(MemberAddress wanted) {
         return new Member(
                 new NodeId(wanted.getName(), Optional.of("00000000")),
@@ -71,11 +78,12 @@ final class JoiningNodeFinder {
     }
 
     /**
-     * A note for the operator of a cluster that was created with one node: with this flag the first node does not create a new cluster if it
-     * loses its data. Empty for other clusters.
+     * Returns advice to add {@code --cluster.join} to the first node of a cluster that was bootstrapped as a single
+     * node, or an empty string for other clusters. Without the flag, the first node would bootstrap a new cluster after
+     * losing its data.
      */
     String noteOnTheFirst(String clusterId, ClusterConfiguration members) {
-        // If several members create a cluster, its id is computed from their names and not random.
+        // Only a single node chooses a random cluster ID. Several initial members derive the ID together.
         boolean beganAlone = UUID.fromString(clusterId).version() == RANDOM;
         return members.all().stream()
                 .filter(member -> beganAlone && member.id().suffix().isEmpty())
@@ -93,7 +101,11 @@ final class JoiningNodeFinder {
         return "--cluster.join=" + others.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }
 
-    /** The first message of a change. It has the command that starts the node, unless the node already waits. It is repeated once the node waits, because only then its warning is known. */
+    /**
+     * Builds the first progress message of a membership change. The message includes the startup command in a dry run,
+     * or if the node is not waiting yet. Callers resend the message once the node is waiting, because only then is its
+     * heap warning known.
+     */
     MemberProgress awaited(MemberAddress wanted, List<Member> members, QuorumChange quorum, boolean isDryRun) {
         Optional<JoiningNode> found = find(wanted);
         return ProgressMessages.awaited(
@@ -103,12 +115,14 @@ final class JoiningNodeFinder {
                 .build();
     }
 
-    /** The command that starts the node. */
     String startCommand(MemberAddress wanted, List<Member> members) {
         return start.of(placeholder(wanted), joining(members));
     }
 
-    /** The waiting node with this name and these addresses; empty if there is none that can be added yet. */
+    /**
+     * Returns the joining node with the requested name and addresses, or empty if no matching node is ready to be
+     * added.
+     */
     Optional<JoiningNode> find(MemberAddress wanted) {
         return membership.waiting().stream()
                 .filter(each -> isAt(each.node(), wanted) && each.isReady())
@@ -116,9 +130,9 @@ final class JoiningNodeFinder {
     }
 
     /**
-     * Waits for the node.
+     * Waits until the requested node is ready to be added.
      *
-     * @throws io.grpc.StatusRuntimeException if it does not appear in time
+     * @throws io.grpc.StatusRuntimeException if the node does not appear in time
      */
     JoiningNode await(MemberAddress wanted, long waitMillis, CallDeadline deadline, List<Member> members)
             throws InterruptedException {
@@ -144,7 +158,10 @@ final class JoiningNodeFinder {
         }
     }
 
-    /** A new node reaches the leader before its own name leads to it. */
+    /**
+     * Returns whether the node has a DNS name at which its Raft port is unreachable. A new node can reach the leader
+     * before its DNS record is updated.
+     */
     private static boolean mayHaveAnOldAddress(Member node) {
         boolean isName = !Member.isLoopback(node.host())
                 && AddressRange.literal(node.host()).isEmpty();

@@ -8,14 +8,16 @@ import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 
-/** Transfers leadership before the leader is removed. The new leader then continues with the call. */
+/**
+ * Transfers leadership before the leader is removed from the cluster. The admin RPC is then retried on the new leader.
+ */
 final class LeaderRemoval {
     private LeaderRemoval() {}
 
     /**
-     * Does nothing if {@code removed} is not this node.
+     * Transfers leadership to a healthy voter if the member to remove is the local node, and otherwise does nothing.
      *
-     * @throws NotLeaderException if another voter leads now
+     * @throws NotLeaderException after a successful transfer, so that the RPC is retried on the new leader
      */
     static void transferLeadership(
             ClusterAdmin admin, Member removed, MembershipSafetyCheck guard, CallDeadline deadline) throws Exception {

@@ -7,31 +7,32 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The steps that replace a member by another one. Each step changes at most one voter. Any leader can continue at any step, because the
- * configuration alone determines the remaining ones.
+ * Plans the configuration changes that replace one member with another. Each step changes at most one voter. Any leader
+ * can resume the replacement, because the current configuration determines the remaining steps.
  *
  * <ul>
- *   <li>The new member first receives the log without a vote. If that fails, nothing is lost.
- *   <li>If the old member works, it is removed last. So the cluster always tolerates as many failures as before.
- *   <li>If the old member does not work, it is removed before the new one gets a vote. With both of them as voters, the cluster would need
- *       the new one.
- *   <li>If both have the same name, the old one is always removed first, because members are known by their names. The new one then gets a
- *       vote at once, because a member that has moved with its data cannot take part without one.
+ *   <li>The new member first catches up as a non-voter. If that fails, nothing is lost.
+ *   <li>A healthy old member is removed last, so that fault tolerance never drops.
+ *   <li>An unhealthy old member is removed before the new member is promoted. If both were voters, the quorum would
+ *       depend on the new member.
+ *   <li>If both have the same name, the old member is always removed first, because names identify members. The new
+ *       member is then added directly as a voter, because a member that has moved with its data cannot be a non-voter.
  * </ul>
  *
- * @param oldMember the old member; empty if it was already removed
- * @param votes whether the old member had a vote
+ * @param oldMember the member to replace, or empty if it has already been removed
+ * @param votes true if the old member was a voter
  */
 record MemberReplacement(Optional<Member> oldMember, Member newMember, boolean votes) {
-    /** The next configuration; empty if there is nothing left to do. */
+    /** Returns the configuration after the next step, or empty if the replacement is complete. */
     Optional<ClusterConfiguration> next(ClusterConfiguration now, Predicate<NodeId> isHealthy) {
         boolean isIn = now.has(newMember.id());
         boolean mustVote = votes && !now.isVoter(newMember.id());
         Optional<Member> old = oldMember.filter(member -> now.has(member.id()));
         if (old.isEmpty()) {
-            return isIn && !mustVote
-                    ? Optional.empty()
-                    : Optional.of(isIn ? now.promoting(newMember) : withNewMember(now));
+            if (!isIn) {
+return Optional.of(withNewMember(now));
+}
+return mustVote ? Optional.of(now.promoting(newMember)) : Optional.empty();
         }
         if (isIn) {
             return Optional.of(
@@ -43,13 +44,13 @@ record MemberReplacement(Optional<Member> oldMember, Member newMember, boolean v
         return Optional.of(removesOldFirst() ? now.without(old.get()) : now.adding(newMember));
     }
 
-    /** Whether the old member is removed before the new one is added, whatever its state. */
+    /** Returns whether the old member must be removed before the new member is added, regardless of its health. */
     boolean removesOldFirst() {
         return votes
                 && oldMember.filter(old -> old.name().equals(newMember.name())).isPresent();
     }
 
-    /** The final configuration. */
+    /** Returns the configuration after the last step of the replacement. */
     ClusterConfiguration target(ClusterConfiguration now) {
         ClusterConfiguration rest = oldMember.map(now::without).orElse(now).without(newMember);
         return now.isVoter(newMember.id()) ? rest.addingVoter(newMember) : withNewMember(rest);

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Adds, promotes and removes members. Runs on the leader. */
+/** Implements the admin RPCs that add, promote, remove and replace members. Runs on the leader. */
 public final class MembershipCalls {
     private final ClusterAdmin admin;
 
@@ -31,7 +31,11 @@ public final class MembershipCalls {
     private final MembershipChangeRunner changes;
     private final ReplaceCall replacing;
 
-    /** @param flags the flags of this node that a new node needs as well */
+    /**
+     * Creates the membership RPC handlers.
+     *
+     * @param flags the local node's flags that a joining node also needs
+     */
     public MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags, LongSupplier trashBytes) {
         this.admin = admin;
         this.newNodes = new JoiningNodeFinder(
@@ -69,7 +73,7 @@ public final class MembershipCalls {
         out.send(newNodes.awaited(wanted, before.all(), quorum, false));
         ClusterConfiguration from = admin.configuration();
         if (isMember(from, wanted, deadline, out)) {
-            return; // another operator has added it in the meantime
+            return; // another operator added the node in the meantime
         }
         ClusterConfiguration to = from.adding(waiting.node());
         long index = changes.run(from, to, "adding " + waiting.node(), waiting.node(), deadline, out);
@@ -124,9 +128,10 @@ public final class MembershipCalls {
     }
 
     /**
-     * Whether the wanted member already exists. If so, this sends that to the caller.
+     * Sends a "nothing to do" response and returns true if the requested node is already a member.
      *
-     * @throws io.grpc.StatusRuntimeException if a member of this name has another address, or a new node waits to replace it
+     * @throws io.grpc.StatusRuntimeException if the member with the requested name has different addresses, or a
+     *     joining node is waiting to replace it
      */
     private boolean isMember(
             ClusterConfiguration members,

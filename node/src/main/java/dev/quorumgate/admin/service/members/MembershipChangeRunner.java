@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the members and reports the progress to the caller. The change continues if the caller disconnects. */
+/** Runs a membership change, and streams its progress to the client. The change continues if the client disconnects. */
 final class MembershipChangeRunner {
     private static final long REPORT_MILLIS = 250;
 
@@ -29,7 +29,7 @@ final class MembershipChangeRunner {
         this.membership = membership;
     }
 
-    /** Returns the log index of the new configuration. */
+    /** Runs a membership change to completion, and returns the log index of the new configuration. */
     long run(
             ClusterConfiguration from,
             ClusterConfiguration to,
@@ -49,10 +49,10 @@ final class MembershipChangeRunner {
                 throw new TimeoutException("the change continues; to see the result: quorumgate member list");
             }
         }
-        return deadline.await(changed); // throws the reason of a failure
+        return deadline.await(changed); // throws if the change failed
     }
 
-    /** Starts a change, and writes its result to the audit log. */
+    /** Starts a membership change, and writes its eventual result to the audit log. */
     CompletableFuture<Long> start(
             ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
         Actor operator = OperatorIdentity.current();
@@ -72,7 +72,7 @@ final class MembershipChangeRunner {
         try {
             out.send(progress);
         } catch (FlowControlledStream.NobodyListensException e) {
-            // The remaining steps have to be made anyway.
+            // The remaining steps must run even if the client has disconnected.
         }
     }
 

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Checks on the leader whether a membership change is safe, by the current reports of all members. A change that would lose the quorum, or
- * let the next failure lose it, is refused with an explanation. Operators can force it with the cluster id.
+ * Checks on the leader whether a membership change is safe, based on the members' current status reports. Rejects, with
+ * an explanation, a change that would lose quorum immediately or at the next failure. Operators can force some rejected
+ * changes by passing the cluster ID.
  */
 final class MembershipSafetyCheck {
     private static final Duration CONTACT_MAX = Duration.ofSeconds(2);
@@ -37,7 +38,10 @@ final class MembershipSafetyCheck {
     }
 
     /**
-     * @param forceClusterId the id that the operator typed to force the change; empty for none
+     * Collects the members' status reports, and returns a check based on them.
+     *
+     * @param forceClusterId the cluster ID that the operator entered to force the change, or empty if the change is not
+     *     forced
      */
     static MembershipSafetyCheck of(ClusterAdmin admin, String forceClusterId, CallDeadline deadline) {
         if (!forceClusterId.isEmpty() && !forceClusterId.equals(admin.clusterId())) {
@@ -47,10 +51,10 @@ final class MembershipSafetyCheck {
     }
 
     /**
-     * Checks the effect of a change on the quorum.
+     * Evaluates how a membership change affects the quorum.
      *
-     * @param action for the error message, such as {@code removing n2}
-     * @param added a new member that catches up before it counts
+     * @param action describes the change in the error message, for example {@code removing n2}
+     * @param added the new member, if any, which counts as healthy because it catches up first
      * @throws RefusedException if the change is not safe
      */
     QuorumChange judge(String action, ClusterConfiguration from, ClusterConfiguration to, Optional<NodeId> added)
@@ -66,7 +70,7 @@ final class MembershipSafetyCheck {
         return change;
     }
 
-    /** Checks that the voters with a permission to stop can still use it after a change. */
+    /** Rejects a change if the new quorum would depend on voters that have permission to stop. */
     private void requireMajorityAfterStops(
             String action, ClusterConfiguration from, ClusterConfiguration to, Predicate<NodeId> isHealthy)
             throws RefusedException {
@@ -112,7 +116,10 @@ final class MembershipSafetyCheck {
                 : "add another member first, or replace this one: quorumgate member replace";
     }
 
-    /** Whether a voter counts for the majority: its admin port says so, and its Raft port answers this leader. */
+    /**
+     * Returns whether a voter counts toward the quorum: its status report is healthy, and its Raft port has recently
+     * responded to this leader.
+     */
     boolean isHealthy(NodeId id) {
         return view.isHealthy(id)
                 && (id.equals(admin.self().id())
@@ -122,10 +129,11 @@ final class MembershipSafetyCheck {
     }
 
     /**
-     * Checks one step of a larger change. It may reduce the fault tolerance to zero, but must not lose the quorum: then the next steps would be
-     * impossible.
+     * Checks one step of a member replacement. The step may reduce fault tolerance to zero, but must not lose quorum,
+     * which the remaining steps need.
      *
-     * @param added a new member, which counts as healthy before it is in the configuration, because it catches up first
+     * @param added the new member, which counts as healthy until it is in the configuration, because it catches up
+     *     first
      */
     void requireMajority(ClusterConfiguration from, ClusterConfiguration to, Member added) throws RefusedException {
         Predicate<NodeId> isHealthy = id -> isHealthy(id) || (id.equals(added.id()) && !from.has(added.id()));
@@ -141,7 +149,10 @@ final class MembershipSafetyCheck {
         }
     }
 
-    /** Checks, during a replacement, that the new member has completed the previous step. */
+    /**
+     * Checks that the new member has completed the previous replacement step: it must be caught up if it is a
+     * non-voter, and healthy if it is a voter.
+     */
     void requireSettled(Member added, ClusterConfiguration now) throws RefusedException {
         if (now.isVoter(added.id()) && !isHealthy(added.id())) {
             throw new RefusedException(
@@ -155,7 +166,10 @@ final class MembershipSafetyCheck {
         }
     }
 
-    /** Checks that all members without a vote answer. Ratis would wait for them before it adds another member. */
+    /**
+     * Checks that all non-voters except {@code removed} respond, because Ratis waits for them before it adds another
+     * member.
+     */
     void requireNonVotersToAnswer(Member removed) throws RefusedException {
         for (Member other : view.configuration().nonVoters()) {
             if (!other.id().equals(removed.id()) && view.of(other.id()).isEmpty()) {
@@ -168,7 +182,7 @@ final class MembershipSafetyCheck {
         }
     }
 
-    /** Checks that a member is caught up before it gets a vote. */
+    /** Checks that a non-voter has caught up with the leader, so that it can be promoted. */
     void requireCaughtUp(Member member) throws RefusedException {
         Optional<NodeReport> report = view.of(member.id());
         String why = "";
@@ -193,7 +207,10 @@ final class MembershipSafetyCheck {
         }
     }
 
-    /** The time since a follower last answered this leader; empty if the leader does not send to it. */
+    /**
+     * Returns the time since a follower last responded to this leader, or empty if the leader is not replicating to the
+     * follower.
+     */
     private Optional<Duration> silence(NodeId id) {
         return view.of(admin.self().id()).map(NodeReport::followers).orElse(List.of()).stream()
                 .filter(follower -> follower.getPeerId().equals(id.toString()))
@@ -201,13 +218,14 @@ final class MembershipSafetyCheck {
                 .findFirst();
     }
 
-    /** Checks that no voter is known by a loopback address, which a new member on another machine could not reach. */
+    /** Checks that no voter advertises a loopback address, which a new member on another machine could not reach. */
     void requireReachable(Member added) throws RefusedException {
         if (Machine.LOCAL.locate(added.host()) == Machine.Location.LOOPBACK) {
             return;
         }
         for (Member voter : view.configuration().voters()) {
-            // A name is not resolved, because on Debian the name of this machine leads to loopback only here.
+            // Host names are not resolved, because on Debian a machine's name resolves to loopback only on that
+            // machine.
             if (Member.isLoopback(voter.host())) {
                 throw new RefusedException(
                         voter.name() + " advertises " + voter.raftAddress() + ", which " + added.name() + " at "
@@ -223,7 +241,9 @@ final class MembershipSafetyCheck {
         }
     }
 
-    /** The best voter to replace the leader. */
+    /**
+     * Returns the best healthy voter to succeed the leader that is being removed, or empty if there is no candidate.
+     */
     Optional<NodeId> nextLeader(Member removed) {
         return view.candidates(removed.id()).stream().filter(this::isHealthy).findFirst();
     }

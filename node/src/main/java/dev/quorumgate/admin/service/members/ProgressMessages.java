@@ -8,11 +8,11 @@ import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.MemberProgress;
 
-/** Messages with the progress of a membership change. */
+/** Builds the protobuf messages that report the progress of a membership change. */
 final class ProgressMessages {
     private ProgressMessages() {}
 
-    /** The node must be started first. */
+    /** Returns the progress message for a change that is waiting for the new node to start. */
     static MemberProgress awaited(MemberAddress wanted, String startCommand, QuorumChange quorum) {
         return MemberProgress.newBuilder()
                 .setPhase(MemberProgress.Phase.AWAITED)
@@ -37,7 +37,11 @@ final class ProgressMessages {
                 .build();
     }
 
-    /** @param note for the operator; empty for none */
+    /**
+     * Returns the progress message for a completed membership change.
+     *
+     * @param note advice for the operator, or an empty string
+     */
     static MemberProgress done(Member added, long index, QuorumChange quorum, String note) {
         return MemberProgress.newBuilder()
                 .setPhase(MemberProgress.Phase.DONE)

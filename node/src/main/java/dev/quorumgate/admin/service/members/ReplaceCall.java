@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Replaces a member by another node, one voter at a time; see {@link MemberReplacement}. If the leader died or changed during an earlier call, the same
- * call completes the replacement. Runs on the leader.
+ * Implements the admin RPC that replaces a member, changing one voter at a time as planned by
+ * {@link MemberReplacement}. If a leader failure or change interrupts the replacement, retrying the RPC completes it.
+ * Runs on the leader.
  */
 final class ReplaceCall {
     /** With fewer voters, acknowledged pushes would be on only one disk after the old member was removed. */
@@ -90,20 +91,23 @@ final class ReplaceCall {
         if (sure.removesOldFirst()) {
             requireConnection(newMember, deadline);
         }
-        // The remaining steps continue if the caller disconnects. A new leader makes them when the call is repeated.
+        // The remaining steps continue if the client disconnects. A new leader runs them when the RPC is retried.
         long index = Context.current().fork().call(() -> take(sure, request.getForceClusterId(), deadline, out));
         out.send(ProgressMessages.done(newMember, index, quorum, quorum.note().orElse("")));
     }
 
     /**
-     * Whether a replacement may be incomplete. Clusters have an odd number of voters. With an even number, a voter was removed and not yet replaced,
-     * or there is one too many.
+     * Returns whether an earlier replacement may be incomplete. Clusters normally have an odd number of voters, so an
+     * even number suggests that the new voter is missing or the old voter remains.
      */
     private static boolean mayBeHalfDone(ClusterConfiguration members) {
         return members.voters().size() % 2 == 0;
     }
 
-    /** Whether the node has the data of a removed member and waits to take its place at another address. */
+    /**
+     * Returns whether the requested node has the data of a former member of the same name, and is waiting to rejoin at
+     * a new address.
+     */
     private boolean hasMoved(MemberAddress wanted) {
         return newNodes.find(wanted)
                 .flatMap(JoiningNode::previousId)
@@ -111,7 +115,10 @@ final class ReplaceCall {
                 .isPresent();
     }
 
-    /** Checks that an earlier call has begun to replace one of these two members by the other. Otherwise the cluster would only lose a member. */
+    /**
+     * Checks that two existing members appear to be in the middle of a replacement. Otherwise, replacing one with the
+     * other would only shrink the cluster.
+     */
     private static void requireHalfDone(Member oldMember, Member newMember, ClusterConfiguration members)
             throws RefusedException {
         boolean isHalfDone =
@@ -125,7 +132,10 @@ final class ReplaceCall {
         }
     }
 
-    /** Checks this before the old member is removed. Otherwise the cluster could be left with one voter less. */
+    /**
+     * Checks that the leader can connect to the new member's Raft and admin ports. Called before the old member is
+     * removed, so that the cluster is not left one voter short.
+     */
     private static void requireConnection(Member newMember, CallDeadline deadline) throws Exception {
         for (String address : List.of(newMember.raftAddress(), newMember.adminAddress())) {
             Optional<String> problem = deadline.await(PortCheck.problem(address, deadline.upTo(CONNECT_MAX)));
@@ -140,9 +150,9 @@ final class ReplaceCall {
     }
 
     /**
-     * Whether a member without a vote is the new one of an interrupted replacement whose old member is gone already. This
-     * cannot be known for sure. But then the cluster has one voter less than before, and this member would restore its
-     * tolerance.
+     * Returns whether the member seems to be a non-voter left by a replacement that was interrupted after removing the
+     * old member. This is a heuristic: the cluster would then be one voter short, so the promotion would increase its
+     * fault tolerance.
      */
     private static boolean lacksItsVote(Member member, ClusterConfiguration now, MembershipSafetyCheck guard) {
         if (now.isVoter(member.id())) {
@@ -189,7 +199,7 @@ final class ReplaceCall {
         return quorum;
     }
 
-    /** Waits for the new node. */
+    /** Waits for the new node, and checks that it may still replace the old member. */
     private Member awaitNode(
             MemberReplacement plan,
             MemberAddress wanted,
@@ -209,7 +219,7 @@ final class ReplaceCall {
         return waiting.node();
     }
 
-    /** Checks that a node with the data of a member only replaces that member. */
+    /** Checks that a node with an existing member's data replaces only that member, which must be a voter. */
     private static void requireOwnPlace(JoiningNode waiting, MemberReplacement plan) throws RefusedException {
         if (waiting.previousId().isEmpty() || plan.oldMember().isEmpty()) {
             return;
@@ -232,7 +242,7 @@ final class ReplaceCall {
         }
     }
 
-    /** Makes the remaining changes. Returns the log index of the last configuration. */
+    /** Runs the remaining replacement steps, and returns the log index of the final configuration. */
     private long take(
             MemberReplacement plan,
             String forceClusterId,
@@ -257,7 +267,7 @@ final class ReplaceCall {
         }
     }
 
-    /** Describes a step and the replacement it belongs to, for the log. */
+    /** Describes a replacement and its next step, for logging. */
     private static String why(MemberReplacement plan, ClusterConfiguration now, ClusterConfiguration next) {
         String newMember = plan.newMember().name();
         String step = next.all().size() < now.all().size()
@@ -267,7 +277,10 @@ final class ReplaceCall {
                 + step;
     }
 
-    /** Waits until a member that was just added or promoted reports that. Only then the next voter is changed. */
+    /**
+     * Waits until the newly added or promoted member is ready for the next step, and returns a safety check with fresh
+     * status reports.
+     */
     private MembershipSafetyCheck settled(
             Member newMember, ClusterConfiguration now, String forceClusterId, CallDeadline deadline) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLING_SECONDS);

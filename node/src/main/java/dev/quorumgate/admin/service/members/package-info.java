@@ -1,4 +1,4 @@
-/** The admin calls that add, promote, remove and replace members, and their safety checks. */
+/** The admin RPCs that add, promote, remove and replace members, and their safety checks. */
 @NullMarked
 package dev.quorumgate.admin.service.members;
 
