@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An IP network, or a single address.
+ * An IP network (CIDR range), or a single IP address.
  *
- * @param prefixBits the number of leading bits that its addresses share
+ * @param prefixBits the number of leading bits that all addresses in the range share
  */
 public record AddressRange(InetAddress address, int prefixBits) {
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
@@ -26,7 +26,10 @@ public record AddressRange(InetAddress address, int prefixBits) {
         });
     }
 
-    /** Parses an address. Other text never reaches the resolver, because it may come from a client. */
+    /**
+     * Parses an IP address literal, or returns empty for any other string. Never performs a DNS lookup, because the
+     * string may come from a client.
+     */
     public static Optional<InetAddress> literal(String text) {
         try {
             if (IPV4.matcher(text).matches()) {

@@ -7,12 +7,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds the host by which other members know this machine. */
+/** Determines the host name or IP address by which other members reach this machine. */
 final class AdvertisedHost {
 
     private AdvertisedHost() {}
 
-    /** The members that are on this machine. The host name goes first, because it needs no DNS, and also works behind NAT. */
+    /**
+     * Returns the members whose host is this machine. An exact host name match takes precedence, because it needs no
+     * DNS lookup and works behind NAT.
+     */
     static List<Member> among(InitialMembers members, Machine machine) {
         String name = machine.hostName();
         return Stream.<Predicate<String>>of(
@@ -26,8 +29,8 @@ final class AdvertisedHost {
     }
 
     /**
-     * This machine, written like the host of another member: as an IP address, a short name, or a name with a domain. The members can resolve
-     * that form, and their certificates have it.
+     * Returns this machine's host in the same form as another member's host: an IP address, a short name or a fully
+     * qualified name. The members can resolve that form, and their certificates use it.
      */
     static Optional<String> writtenLike(String other, Machine machine) {
         if (isIpAddress(other)) {
@@ -41,7 +44,7 @@ final class AdvertisedHost {
                 : Optional.of(machine.locate(alike).isHere() ? alike : name);
     }
 
-    /** Whether a host is the name of this machine. One of the two may lack the domain. */
+    /** Returns whether {@code host} is this machine's host name. Either name may omit the domain. */
     static boolean isNamed(String host, Machine machine) {
         String name = machine.hostName();
         return name.equalsIgnoreCase(host)

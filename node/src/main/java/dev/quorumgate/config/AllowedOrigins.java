@@ -7,22 +7,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The origins of the web pages that may push: the value of {@code --web.cors.origin}.
+ * The origins that may push from a browser, as configured by {@code --web.cors.origin}.
  *
- * @param pattern must match the whole origin, as in Prometheus
- * @param literals the alternatives of the pattern as plain text
+ * @param pattern the regular expression, which must match the whole origin, as in Prometheus
+ * @param literals the pattern's top-level alternatives, as unescaped strings
  */
 public record AllowedOrigins(Pattern pattern, Set<String> literals) {
     private static final Pattern ENCLOSED = Pattern.compile("\\^?\\((?:\\?:)?([^()]*)\\)\\$?");
     private static final Pattern INNERMOST_GROUP = Pattern.compile("\\([^()]*\\)");
 
-    /** A wildcard of the shell, a slash at the end, a list with commas, or a host without a scheme. */
+    /**
+     * Matches common errors in an origin pattern: a shell wildcard, a trailing slash, a comma-separated list, or a host
+     * without a scheme.
+     */
     private static final Pattern ERROR =
             Pattern.compile("://\\*|/(\\||$)|,\\s*http|^[\\w-]+(\\\\?\\.[\\w-]+)+(:\\d+)?$");
 
-    /** Reads the value of the flag.
+    /**
+     * Parses the value of {@code --web.cors.origin}.
      *
-     * @throws PatternSyntaxException if the text is not a regular expression of RE2 */
+     * @throws PatternSyntaxException if the value is not a valid RE2 regular expression
+     */
     public static AllowedOrigins parse(String text) {
         return new AllowedOrigins(Pattern.compile(text), literals(text));
     }
@@ -32,21 +37,24 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
     }
 
     /**
-     * Whether the operator has written out this very origin, which a wildcard does not do. Any site can give its page the origin
-     * {@code null}, so that one never counts.
+     * Returns whether the pattern lists {@code origin} literally, rather than matching it through a wildcard. The
+     * origin {@code null} never counts, because any site can give its pages that origin.
      */
     public boolean names(String origin) {
         return literals.contains(origin) && !origin.equals("null") && allows(origin);
     }
 
-    /** Whether a valid pattern is written in a way that probably does not match the origins that its author means. */
+    /**
+     * Returns whether a valid origin pattern contains a common error, and so probably does not match the intended
+     * origins.
+     */
     static boolean looksMistaken(String text) {
         return ERROR.matcher(text).find();
     }
 
     private static Set<String> literals(String text) {
         String alternatives = ENCLOSED.matches(text) ? ENCLOSED.matcher(text).replaceFirst("$1") : text;
-        // An alternative within a group is only a part of an origin.
+        // An alternative inside parentheses is only part of an origin.
         while (INNERMOST_GROUP.matcher(alternatives).find()) {
             alternatives = INNERMOST_GROUP.matcher(alternatives).replaceAll("*");
         }

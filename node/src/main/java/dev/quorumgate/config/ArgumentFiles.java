@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** {@code @FILE} among the arguments: the lines of the file take its place, as in the Pushgateway. */
+/** Expands {@code @FILE} command-line arguments into the contents of the flags file, as the Pushgateway does. */
 final class ArgumentFiles {
     private static final int FILES_MAX = 100;
 
@@ -27,7 +27,7 @@ final class ArgumentFiles {
         this.problems = problems;
     }
 
-    /** Replaces each {@code @FILE} by the arguments in it. {@link FlagsLine} has the syntax. */
+    /** Replaces each {@code @FILE} with the arguments in that file. {@link FlagsLine} defines the syntax. */
     List<String> expand(List<String> commandLine) {
         List<String> arguments = new ArrayList<>(commandLine);
         int filesRead = 0;
@@ -39,7 +39,7 @@ final class ArgumentFiles {
                 } else if (filesRead == FILES_MAX + 1) {
                     problems.add(file + ": more than " + FILES_MAX + " flags files; does a file include itself?");
                 }
-                i--; // the first of its lines may name another file
+                i--; // the file's first line may name another file
             }
         }
         return arguments;
@@ -66,7 +66,10 @@ final class ArgumentFiles {
         return List.of();
     }
 
-    /** An existing path is never split, because the node would start without the data that it has stored there. */
+    /**
+     * Splits one line of a flags file into arguments. A value that is an existing path is never split, because the node
+     * would then start without the data stored there.
+     */
     private List<String> readLine(String line, Consumer<String> errors) {
         List<String> arguments = FlagsLine.split(line);
         String wholeValue = line.replaceFirst("^--[^=]*=", "");
@@ -88,7 +91,11 @@ final class ArgumentFiles {
         return arguments;
     }
 
-    /** Versions up to 0.3.0 ignored a second flag on a line, and so stored their data in the default directory. */
+    /**
+     * Returns whether the argument sets {@code --storage.path} to a directory without node data while the default
+     * directory has data. Versions up to 0.3.0 ignored a second flag on a line, and so stored their data in the default
+     * directory.
+     */
     private boolean abandonsData(String argument) {
         String prefix = Flag.STORAGE_PATH + "=";
         String variable = environment

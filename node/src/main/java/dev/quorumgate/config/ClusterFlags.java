@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads who this node is, where the other members find it, and where it listens. The machine supplies what the flags leave out, so that all
- * machines can use the same flags.
+ * Resolves this node's name, advertised addresses and listen addresses from the cluster flags. Omitted values are
+ * derived from the local machine, so that all machines can use the same flags.
  */
 final class ClusterFlags {
 
@@ -48,7 +48,11 @@ final class ClusterFlags {
                 : Optional.empty();
     }
 
-    /** @param storage the data directory, which may have the name of this node */
+    /**
+     * Builds the cluster configuration, recording any validation errors.
+     *
+     * @param storage the data directory, which may already store this node's name
+     */
     NodeConfig.Cluster read(
             Path storage,
             boolean autoJoins,
@@ -68,7 +72,7 @@ final class ClusterFlags {
                 .orElseGet(() -> join.stream().map(ListenAddress::toString).toList());
         return new NodeConfig.Cluster(
                 self,
-                // a returning member joins as well; then the list only provides the address of this node
+                // A returning member also joins. The member list then only provides this node's address.
                 members.filter(all -> joined.isEmpty()).orElseGet(() -> new InitialMembers(List.of(self))),
                 !isListGiven && join.isEmpty(),
                 joined,
@@ -89,7 +93,10 @@ final class ClusterFlags {
         return members.flatMap(this::selfIn).map(Member::adminPort).orElseGet(() -> adminPort(""));
     }
 
-    /** Whether the data directory belongs to a cluster that did not begin with this list and this node. */
+    /**
+     * Returns whether the data directory belongs to a joining node, or to a cluster that was bootstrapped with a
+     * different member list.
+     */
     private static boolean hasOutgrown(InitialMembers list, Path storage) {
         return DataDirectory.identityIn(storage)
                 .filter(own -> own.isJoining()
@@ -97,7 +104,7 @@ final class ClusterFlags {
                 .isPresent();
     }
 
-    /** Settings that are valid, but probably not meant. */
+    /** Returns warnings about cluster settings that are valid but probably unintended. */
     List<String> warnings(NodeConfig.Cluster cluster) {
         List<String> warnings = new ArrayList<>();
         if (values.isGiven(Flag.CLUSTER_NODE_ID) && cluster.isAlone()) {
@@ -125,7 +132,10 @@ final class ClusterFlags {
                 + "; set " + flag + "=:" + address.port());
     }
 
-    /** This node in the list. It is empty after a mistake, and for a further node that has the flags of the first ones. */
+    /**
+     * Finds this node in the initial member list. Returns empty if no entry matches, which is an error unless the node
+     * is joining and reuses the initial members' flags.
+     */
     private Optional<Member> selfIn(InitialMembers all) {
         String names = all.all().stream().map(Member::name).collect(Collectors.joining(", "));
         if (values.isGiven(Flag.CLUSTER_NODE_ID)) {
@@ -153,7 +163,8 @@ final class ClusterFlags {
     }
 
     private List<Member> candidatesIn(InitialMembers all) {
-        // The default name holds wherever that member could listen, unless another one has the name of this machine.
+        // The default node ID applies wherever that member could listen, unless another member has this machine's host
+        // name.
         boolean listensAnyway = values.isGiven(Flag.CLUSTER_LISTEN_ADDRESS)
                 && all.except(FIRST_NAME).stream().noneMatch(other -> AdvertisedHost.isNamed(other.host(), machine));
         Optional<Member> first = all.named(FIRST_NAME)
@@ -166,7 +177,7 @@ final class ClusterFlags {
                 .filter(member -> member.raftAddress().equals(advertised))
                 .toList();
         List<Member> found = there.isEmpty() ? AdvertisedHost.among(all, machine) : there;
-        // The flags may be checked on a machine that is not a member.
+        // The flags may be validated on a machine that is not a member.
         return found.isEmpty() && join.isEmpty()
                 ? all.named(FIRST_NAME).stream().toList()
                 : found;
@@ -182,7 +193,10 @@ final class ClusterFlags {
         }
     }
 
-    /** This node, if no list has its address: it starts a cluster of its own, or joins one. */
+    /**
+     * Builds this node's member entry when no member list provides its address. The node then bootstraps a single-node
+     * cluster or joins an existing cluster.
+     */
     private Member unlisted(Path storage) {
         Optional<StoredMember> stored = StoredMember.in(storage);
         ListenAddress reached = raftAddress(stored.flatMap(StoredMember::host));
@@ -191,7 +205,7 @@ final class ClusterFlags {
                     Flag.CLUSTER_ADVERTISE_ADDRESS,
                     "required with --cluster.join: the other members must know where to reach this node");
         }
-        // a node that listens on all interfaces, without an address for others, is reachable from this machine
+        // A node that listens on all interfaces and advertises no address is still reachable over loopback.
         String host = reached.host().isEmpty() ? "127.0.0.1" : reached.host();
         int adminPort = adminPort(host);
         if (adminPort == reached.port()) {
@@ -201,12 +215,15 @@ final class ClusterFlags {
                         "needs a port of its own; " + reached.port() + " is used by --cluster.listen-address");
             }
             adminPort ^=
-                    1; // so that the following checks can continue: a member with the same port for both is refused
+                    1; // InitialMembers rejects equal ports, and validation must continue
         }
         return new Member(name(host, stored.map(StoredMember::name)), host, reached.port(), adminPort);
     }
 
-    /** A member keeps its host. One that is derived again can differ, as while the DNS is down, and would take it out of its cluster. */
+    /**
+     * Resolves this node's advertised Raft address. The stored host takes precedence over a derived host, which can
+     * change, for example during a DNS outage, and would disconnect the member from its cluster.
+     */
     private ListenAddress raftAddress(Optional<String> storedHost) {
         if (values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS)) {
             return advertised(Flag.CLUSTER_ADVERTISE_ADDRESS, listen.port());
@@ -235,8 +252,9 @@ final class ClusterFlags {
     }
 
     /**
-     * A node that joins is named after its host. With HOST:PORT in its flags it keeps the default name, because the first node of a
-     * cluster has such flags, and must return under that name when its disk is lost.
+     * Resolves and validates this node's name. By default, a joining node is named after its host. If a flag sets its
+     * address as HOST:PORT, the node keeps the default name instead, because a cluster's first node is configured that
+     * way and must rejoin under that name after losing its disk.
      */
     private String name(String host, Optional<String> storedName) {
         boolean hasFullAddress = hasListenHost()
@@ -255,23 +273,29 @@ final class ClusterFlags {
         return name;
     }
 
-    /** Unless the flag says otherwise, a node listens where the other members look for it. */
+    /**
+     * Derives a listen address from this node's advertised host, so that other members can connect. Returns empty if
+     * {@code flag} is set or the node expects no peers.
+     */
     private Optional<ListenAddress> derivedListenAddress(Flag flag, Member self, int port, boolean isListed) {
         String host = self.host();
         if (values.isGiven(flag) || !(isListed || expectsOthers(host))) {
             return Optional.empty();
         }
         boolean needsAllInterfaces = switch (machine.locate(host)) {
-            // With an unknown name the start fails, and can be repeated when the DNS is back.
+            // Startup fails for an unresolvable name, and can be retried once DNS recovers.
             case INTERFACE, UNKNOWN -> false;
             case LOOPBACK -> !Member.isLoopback(host) && !sharesMachineWithAll(self);
-            // This is NAT, or else a wrong --cluster.node-id, with which the start must fail.
+            // Either the node is behind NAT, or --cluster.node-id is wrong and startup must fail.
             case ELSEWHERE -> values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS) || AdvertisedHost.isNamed(host, machine);
         };
         return Optional.of(new ListenAddress(needsAllInterfaces ? ALL_INTERFACES : host, port));
     }
 
-    /** A single node with a wrong name stays on loopback and gets a warning, because it needs no other member. */
+    /**
+     * Returns whether other members are expected to connect to this node at {@code host}. A single node with an
+     * unresolvable host needs no peers, so it stays on loopback and gets a warning.
+     */
     private boolean expectsOthers(String host) {
         if (Member.isLoopback(host) || (hasListenHost() && Member.isLoopback(listen.host()))) {
             return false;
@@ -280,7 +304,9 @@ final class ClusterFlags {
                 || (values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS) && machine.locate(host) != Machine.Location.UNKNOWN);
     }
 
-    /** Whether the flags name other members, and all of them are reached over loopback. */
+    /**
+     * Returns whether the flags name at least one other member, and all other members resolve to loopback addresses.
+     */
     private boolean sharesMachineWithAll(Member self) {
         List<String> hosts = Stream.concat(
                         members.stream()
@@ -297,7 +323,7 @@ final class ClusterFlags {
         return machine.locate(host) == Machine.Location.LOOPBACK;
     }
 
-    /** The first host of {@code --cluster.join} that is not a loopback address. */
+    /** Returns the first host in {@code --cluster.join} that is not a loopback address. */
     private Optional<String> remoteMember() {
         return join.stream()
                 .map(ListenAddress::host)
@@ -317,7 +343,10 @@ final class ClusterFlags {
         return fixedAddress(flag, values.get(flag));
     }
 
-    /** An address that is stored in the configuration of the cluster, so the system cannot choose the port at each start. */
+    /**
+     * Parses an address and rejects port 0. The address is stored in the cluster configuration, so its port cannot be
+     * ephemeral.
+     */
     private ListenAddress fixedAddress(Flag flag, String text) {
         ListenAddress address = values.address(flag, text);
         if (address.port() == 0) {

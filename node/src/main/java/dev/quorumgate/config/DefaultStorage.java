@@ -6,14 +6,20 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Chooses the data directory if the operator has not. */
+/** Chooses the data directory when {@code --storage.path} is not set. */
 final class DefaultStorage {
-    /** The image and the launcher of a package set this instead of {@code --storage.path}, which would count as the operator's choice. */
+    /**
+     * The environment variable that overrides the default data directory. The container image and the package launcher
+     * set this variable because {@code --storage.path} would count as the operator's explicit choice.
+     */
     static final String VARIABLE = "QUORUMGATE_DEFAULT_STORAGE_PATH";
 
     private DefaultStorage() {}
 
-    /** The file of a Pushgateway shows where the operator has a volume. A directory that has data stays in use. */
+    /**
+     * Returns the default data directory. Prefers a directory next to the Pushgateway persistence file, where the
+     * operator has a volume, unless only the standard default directory already contains data.
+     */
     static Path of(Map<String, String> environment, Optional<Path> pushgatewayFile) {
         String given = environment.getOrDefault(VARIABLE, "").strip();
         Path usual = Path.of(given.isEmpty() ? Flag.STORAGE_PATH.defaultValue() : given);
@@ -23,12 +29,19 @@ final class DefaultStorage {
                 .orElse(usual);
     }
 
-    /** {@code /dev/null} disables the Pushgateway's persistence. A node that already has data beside it keeps that. */
+    /**
+     * Returns whether the persistence file is {@code /dev/null}, which disables the Pushgateway's persistence. Returns
+     * false if a node already has data next to that path, so that the data stays in use.
+     */
     static boolean meansNoFile(Path file) {
         return file.equals(Path.of("/dev/null")) && !DataLayout.belongsToANode(beside(file));
     }
 
-    /** A Pushgateway also runs if the flag names the volume itself, although it saves nothing then. */
+    /**
+     * Returns the data directory for a Pushgateway persistence file: {@code FILE.quorumgate}, or a subdirectory if the
+     * path is a directory. The Pushgateway also runs if its flag names the volume itself, although it then saves
+     * nothing.
+     */
     static Path beside(Path file) {
         return Files.isDirectory(file) ? file.resolve("quorumgate") : Path.of(file + ".quorumgate");
     }

@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds environment variables that look like settings, but are not. */
+/** Detects environment variables that look like Quorumgate settings but have no effect. */
 final class EnvironmentCheck {
-    /** The variables of the scripts and of the commands for operators. */
+    /** The environment variables that scripts and CLI commands read, and that correspond to no server flag. */
     private static final Set<String> NOT_FLAGS = Set.of(
             "QUORUMGATE_JAVA_HOME",
             "QUORUMGATE_JAVA_OPTS",
@@ -31,7 +31,8 @@ final class EnvironmentCheck {
             "QUORUMGATE_PEERS_SUITES");
 
     /**
-     * The variables that Kubernetes sets in each container for each service, such as one with the name {@code quorumgate}.
+     * Matches the variables that Kubernetes injects into containers for each Service, such as a Service named
+     * {@code quorumgate}.
      */
     private static final Pattern OF_KUBERNETES =
             Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT(_\\d+_(TCP|UDP|SCTP)(_\\w+)?)?)");
@@ -40,7 +41,7 @@ final class EnvironmentCheck {
 
     private EnvironmentCheck() {}
 
-    /** A warning for each variable that looks like a flag but has no effect. */
+    /** Returns a warning for each environment variable that looks like a flag but has no effect. */
     static List<String> warnings(Map<String, String> environment, FlagValues values) {
         List<String> known = Stream.concat(
                         Flag.all().stream().map(Flag::environmentVariable),
@@ -65,8 +66,11 @@ final class EnvironmentCheck {
     }
 
     /**
-     * Debian's Pushgateway service takes its flags from ARGS. A custom unit may still pass them on, and other programs
-     * use the same variable. Returns only names, because values may contain passwords.
+     * Returns the flags in the {@code ARGS} variable that the node did not receive. Returns only flag names, because
+     * values may contain passwords.
+     *
+     * <p>Debian's Pushgateway service reads its flags from {@code ARGS}. A custom unit may still pass them to the node,
+     * and other programs use the same variable.
      */
     private static List<String> ignoredFlags(String arguments, FlagValues values) {
         return FLAG_NAME

@@ -8,16 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The value of {@code --web.external-url}. The Pushgateway uses only its path, and accepts whatever Go's
- * {@code url.Parse} does. {@link java.net.URI} is stricter.
+ * The parsed value of {@code --web.external-url}. The Pushgateway uses only the path, and accepts anything that Go's
+ * {@code url.Parse} accepts, so {@link java.net.URI} is too strict.
  *
- * @param base for links, without a trailing slash; empty unless the value has a scheme and a host
- * @param path decoded
+ * @param base the base URL for links, without a trailing slash, or empty if the value lacks a scheme or a host
+ * @param path the percent-decoded path
  */
 record ExternalUrl(Optional<String> base, String path) {
     static final ExternalUrl NONE = new ExternalUrl(Optional.empty(), "");
 
-    /** From RFC 3986, appendix B. */
+    /** Splits a URL into origin and path. Adapted from RFC 3986, appendix B. */
     private static final Pattern PARTS = Pattern.compile("(?<origin>([^:/?#]*:)?(//[^/?#]*)?)(?<path>[^?#]*).*");
 
     private static final Pattern VALID_ORIGIN =

@@ -5,12 +5,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The flags of {@code quorumgate serve}, each with its default and its help text. Flags that the Pushgateway also has keep its
- * names, defaults and meaning.
+ * The flags of {@code quorumgate serve}, with their defaults and help texts. Flags shared with the Pushgateway have the
+ * same names, defaults and meaning.
  *
- * <p>To add a flag, declare it here and read its value in {@link NodeConfigReader}. A flag with the default {@code true} or
- * {@code false} is a switch. The environment variable, the help and the man page follow from the declaration.
- * ConfigurationPageTest writes the new table for {@code docs/configuration.md}.
+ * <p>To add a flag, declare it here and read its value in {@link NodeConfigReader}. A flag whose default is
+ * {@code true} or {@code false} is a switch. The environment variable, help and man page are generated from the
+ * declaration. {@code ConfigurationPageTest} generates the table for {@code docs/configuration.md}.
  */
 enum Flag {
     WEB_LISTEN_ADDRESS("--web.listen-address=:9091", "HTTP listen address. Repeat the flag for multiple addresses."),
@@ -204,7 +204,11 @@ enum Flag {
     private final String defaultValue;
     private final String help;
 
-    /** @param nameAndDefault {@code --name=default} */
+    /**
+     * Declares a flag.
+     *
+     * @param nameAndDefault the flag name and default value, as {@code --name=default}
+     */
     Flag(String nameAndDefault, String help) {
         int equals = nameAndDefault.indexOf('=');
         this.flagName = nameAndDefault.substring("--".length(), equals);
@@ -216,12 +220,12 @@ enum Flag {
         return List.of(values());
     }
 
-    /** The flag with this name, without dashes. */
+    /** Looks up a flag by its name, given without the leading dashes. */
     static Optional<Flag> named(String name) {
         return all().stream().filter(flag -> flag.flagName.equals(name)).findFirst();
     }
 
-    /** The name without dashes. */
+    /** Returns the flag name without the leading dashes. */
     String flagName() {
         return flagName;
     }
@@ -234,17 +238,20 @@ enum Flag {
         return help;
     }
 
-    /** Whether the flag can be given without a value, and as {@code --no-FLAG}. */
+    /** Returns whether this is a boolean flag, which needs no value and can be negated as {@code --no-FLAG}. */
     boolean isSwitch() {
         return defaultValue.equals("true") || defaultValue.equals("false");
     }
 
-    /** Whether the value names a file or a directory. */
+    /** Returns whether the flag's value is a file or directory path. */
     boolean isPath() {
         return this == BACKUP_RESTORE_FROM || flagName.matches(".*(\\.path|file|dir)");
     }
 
-    /** Whether the flag can be given several times. In the environment, its values are separated by commas. */
+    /**
+     * Returns whether the flag can be repeated. The environment variable of a repeatable flag takes comma-separated
+     * values.
+     */
     boolean isRepeatable() {
         return this == WEB_LISTEN_ADDRESS;
     }

@@ -7,10 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The values of flags for pages and responses.
+ * The flag values that the web UI and API responses display.
  *
- * @param all the value of each flag by its name without dashes
- * @param given the flags from the command line and the environment, as arguments of a command line
+ * @param all the value of every flag, keyed by flag name without the leading dashes
+ * @param given the flags set on the command line or in the environment, formatted as command-line arguments
  */
 public record FlagDisplayValues(SortedMap<String, String> all, List<String> given) {
     private static final Set<String> OF_THE_ORIGINAL = Set.of(
@@ -29,7 +29,7 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
             "web.systemd-socket",
             "web.telemetry-path");
 
-    /** The flags that identify a node or its data, or need its service manager. Another node cannot copy them. */
+    /** The flags that another node must not copy, because they identify this node or its data, or depend on systemd. */
     private static final Set<String> OF_ONE_NODE = Set.of(
             "--admin.advertise-address",
             "--admin.listen-address",
@@ -50,7 +50,10 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
         given = List.copyOf(given);
     }
 
-    /** The values of all flags, with the addresses and files that the node uses in place of defaults that do not apply. */
+    /**
+     * Returns the values of all flags, replacing defaults with the node ID, addresses and files that the node actually
+     * uses.
+     */
     public SortedMap<String, String> inEffect(NodeConfig.Web web, NodeConfig.Cluster cluster) {
         SortedMap<String, String> flags = new TreeMap<>(all);
         flags.put(
@@ -72,7 +75,9 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
         return flags;
     }
 
-    /** The given flags that a new member needs as well, with placeholders for its own certificates. */
+    /**
+     * Returns the explicitly set flags that a new member also needs, with placeholders for the new member's TLS files.
+     */
     public List<String> ofNewNodes() {
         return given.stream()
                 .filter(flag -> !OF_ONE_NODE.contains(flag.split("=", 2)[0]))
@@ -82,7 +87,9 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
                 .toList();
     }
 
-    /** The flags that the Pushgateway has, too. Its {@code /api/v1/status} shows them, and clients expect no others there. */
+    /**
+     * Returns only the flags that the Pushgateway also has, because clients of {@code /api/v1/status} expect no others.
+     */
     public SortedMap<String, String> ofTheOriginal() {
         SortedMap<String, String> flags = new TreeMap<>(all);
         flags.keySet().retainAll(OF_THE_ORIGINAL);

@@ -3,9 +3,9 @@ package dev.quorumgate.config;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The text of {@code quorumgate serve --help} about flags. */
+/** Generates the flags section of {@code quorumgate serve --help}. */
 public final class FlagHelp {
-    /** Wraps the text to lines of 100 characters, including the indent. */
+    /** Matches one line of help text, wrapped to 100 characters including the indent. */
     private static final Pattern LINE = Pattern.compile("(.{1,94})( |$)");
 
     private static final String OTHERS = """
@@ -17,7 +17,7 @@ public final class FlagHelp {
                   Read flags from a file, one per line.
             """;
 
-    /** A flag for tab completion. */
+    /** Describes a flag for shell tab completion. */
     public record Entry(String name, boolean isSwitch, boolean isPath, String help) {}
 
     private FlagHelp() {}
@@ -28,7 +28,7 @@ public final class FlagHelp {
                 .toList();
     }
 
-    /** Each flag with its default, its environment variable and its description. */
+    /** Renders the help text, which lists each flag with its default, environment variable and description. */
     public static String text() {
         StringBuilder text = new StringBuilder();
         for (Flag flag : Flag.all()) {

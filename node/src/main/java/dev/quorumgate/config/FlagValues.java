@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The flags from the command line and the environment, as text. */
+/** The raw string values of the flags set on the command line or in the environment. */
 final class FlagValues {
     private static final String NEGATION = "no-";
 
@@ -17,8 +17,8 @@ final class FlagValues {
     private final ValidationErrors<Flag> problems;
 
     /**
-     * Reads {@code --flag=value}, {@code --flag value}, {@code --switch}, {@code --no-switch} and {@code @FILE}. The command
-     * line wins over the environment.
+     * Parses {@code --flag=value}, {@code --flag value}, {@code --switch}, {@code --no-switch} and {@code @FILE}. The
+     * command line takes precedence over the environment.
      */
     FlagValues(List<String> commandLine, Map<String, String> environment, ValidationErrors<Flag> problems) {
         this.problems = problems;
@@ -26,7 +26,7 @@ final class FlagValues {
         readEnvironment(environment);
     }
 
-    /** The last value given, or the default. */
+    /** Returns the last value set for the flag, or the flag's default. */
     String get(Flag flag) {
         List<String> values = getAll(flag);
         return values.get(values.size() - 1);
@@ -40,7 +40,10 @@ final class FlagValues {
         return given.containsKey(flag);
     }
 
-    /** Parses an address in the value of a flag. After a mistake, it has no host and port 0. */
+    /**
+     * Parses an address from a flag value. If the address is invalid, records an error and returns a placeholder with
+     * no host and port 0.
+     */
     ListenAddress address(Flag flag, String text) {
         return ListenAddress.parse(text).orElseGet(() -> {
             problems.add(flag, "expected host:port, :port or [ipv6]:port, with a port up to 65535, got '" + text + "'");
@@ -48,7 +51,7 @@ final class FlagValues {
         });
     }
 
-    /** The flags that are given, also those of the environment, as arguments of a command line. */
+    /** Returns the explicitly set flags, including those from the environment, as command-line arguments. */
     List<String> asArguments() {
         return given.entrySet().stream()
                 .flatMap(each -> each.getValue().stream().map(value -> each.getKey() + "=" + value))
@@ -59,8 +62,7 @@ final class FlagValues {
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
             if (argument.isEmpty() || argument.equals("--")) {
-                continue; // an unset variable in a start script leaves an empty argument, and -- marks the end of the
-                // flags
+                continue; // an unset shell variable leaves an empty argument, and -- ends the flags
             }
             if (!argument.startsWith("--")) {
                 problems.add("unexpected argument '" + argument + "'; flags begin with --");
@@ -78,7 +80,7 @@ final class FlagValues {
                 String value = hasValue ? parts[1] : valueFollows ? arguments.get(i + 1) : "";
                 problems.add("--" + name + ": "
                         + UnsupportedFlags.advice(name, value).orElseGet(() -> unknown(name)));
-                i += valueFollows ? 1 : 0; // its value, if it is a separate argument, is not another mistake
+                i += valueFollows ? 1 : 0; // do not report the flag's value as a second error
             } else if (negated.isPresent() && hasValue) {
                 problems.add("--" + name + ": takes no value; write " + flag.get() + "=true or =false");
             } else if (hasValue) {
@@ -104,7 +106,7 @@ final class FlagValues {
                         .orElse("; --help lists them all");
     }
 
-    /** The switch that {@code --no-switch} turns off. */
+    /** Returns the boolean flag that a name of the form {@code no-FLAG} turns off, or empty for any other name. */
     private static Optional<Flag> negated(String name) {
         return name.startsWith(NEGATION)
                 ? Flag.named(name.substring(NEGATION.length())).filter(Flag::isSwitch)

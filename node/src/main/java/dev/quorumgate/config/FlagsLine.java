@@ -7,10 +7,15 @@ import java.util.regex.Pattern;
 
 /** Splits a line of a flags file into arguments. Unlike in a shell, a value may contain spaces and backslashes without quotes. */
 final class FlagsLine {
-    /** Also matches a misspelled flag, so that it is reported. Every real flag has a dot in its name. */
+    /**
+     * Matches the start of the next argument on a line, including a misspelled flag so that it gets reported. Every
+     * valid flag has a dot in its name.
+     */
     private static final String NEXT_ARGUMENT = "[\"']?--[a-zA-Z][\\w-]*[.=]|\\p{Pd}[a-z]+\\.[\\w.-]+[=\\h]|@/";
 
-    /** The path {@code /mnt/disk #2} has no comment. */
+    /**
+     * Matches the start of a comment. A {@code #} before a digit is not a comment, as in the path {@code /mnt/disk #2}.
+     */
     private static final String COMMENT = "#(?!\\d)";
 
     private static final Pattern VALUE_END = Pattern.compile("\\h(?=" + NEXT_ARGUMENT + "|" + COMMENT + ")");
@@ -41,7 +46,7 @@ final class FlagsLine {
         return arguments;
     }
 
-    /** Whether a value seems to include a comment or another flag. */
+    /** Returns whether a flag value appears to include a comment or another flag. */
     static boolean looksUnsplit(String value) {
         return SUSPICIOUS.matcher(value).find();
     }
@@ -60,7 +65,10 @@ final class FlagsLine {
         return name.lookingAt() ? name.group(1) + "=" + argument.substring(name.end()) : argument;
     }
 
-    /** A line that is pasted from a shell script ends with a backslash. */
+    /**
+     * Returns whether the character is whitespace or a backslash. Lines pasted from a shell script end with a
+     * continuation backslash.
+     */
     private static boolean isFiller(char c) {
         return c == '\\' || Character.isWhitespace(c) || Character.isSpaceChar(c);
     }

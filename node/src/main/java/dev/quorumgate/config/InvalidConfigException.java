@@ -2,7 +2,7 @@ package dev.quorumgate.config;
 
 import dev.quorumgate.common.text.ValidationErrors;
 
-/** The configuration has mistakes. The message has a line for each of them. */
+/** Thrown when the node configuration is invalid. The message has one line per error. */
 public final class InvalidConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 

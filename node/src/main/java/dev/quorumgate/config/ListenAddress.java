@@ -10,13 +10,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An address to listen on, or to connect to.
+ * A host and port to listen on or connect to.
  *
- * @param host name or address, IPv6 without brackets; empty for all interfaces
- * @param port 0 to 65535; with 0 the system chooses one
+ * @param host the host name or IP address (IPv6 without brackets), or an empty string for all interfaces
+ * @param port the port, up to 65535, or 0 for an ephemeral port
  */
 public record ListenAddress(String host, int port) {
-    /** The beginning of {@link #refusal} if another process uses the port. */
+    /** The prefix of the message that {@link #refusal} returns when another process uses the port. */
     public static final String IN_USE = "Address already in use";
 
     private static final String DENIED = "Permission denied";
@@ -35,7 +35,7 @@ public record ListenAddress(String host, int port) {
         return port > 65535 ? Optional.empty() : Optional.of(new ListenAddress(host, port));
     }
 
-    /** Whether only this machine can connect. */
+    /** Returns whether the host resolves to a loopback address, which only this machine can reach. */
     public boolean isLoopback() {
         try {
             return !host.isEmpty() && InetAddress.getByName(host).isLoopbackAddress();
@@ -44,19 +44,25 @@ public record ListenAddress(String host, int port) {
         }
     }
 
-    /** Whether it means all addresses of this machine. */
+    /** Returns whether this is a wildcard address, which binds to all network interfaces. */
     public boolean isAnywhere() {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0");
     }
 
-    /** Whether a socket on this address prevents one on the other. In Java, a wildcard covers both IPv4 and IPv6. */
+    /**
+     * Returns whether binding this address would prevent binding {@code other}. In Java, a wildcard address covers both
+     * IPv4 and IPv6.
+     */
     public boolean overlaps(ListenAddress other) {
         return port != 0
                 && port == other.port
                 && (isAnywhere() || other.isAnywhere() || resolved().equals(other.resolved()));
     }
 
-    /** The IP address that a socket is bound to, for the log. An unknown host stays as it is. */
+    /**
+     * Returns this address with the host resolved to the IP address that a socket would bind. An unresolvable host is
+     * left unchanged.
+     */
     public ListenAddress resolved() {
         InetSocketAddress socket = toSocketAddress();
         return socket.isUnresolved()
@@ -64,15 +70,15 @@ public record ListenAddress(String host, int port) {
                 : new ListenAddress(socket.getAddress().getHostAddress(), port);
     }
 
-    /** The address for a socket; unresolved if the host is unknown. */
+    /** Converts this address to a socket address, which is unresolved if the host is unknown. */
     public InetSocketAddress toSocketAddress() {
         return host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     }
 
     /**
-     * Checks the address by listening for a moment.
+     * Checks that this address is available by briefly binding a socket to it.
      *
-     * @throws IOException if it is in use, or does not belong to this machine
+     * @throws IOException if the address is in use or does not belong to this machine
      */
     public void tryToListen() throws IOException {
         try (ServerSocket probe = new ServerSocket()) {
@@ -82,7 +88,8 @@ public record ListenAddress(String host, int port) {
     }
 
     /**
-     * Like {@link #tryToListen}, but the port may be in use. The kernel checks the permission first.
+     * Checks that this process may bind this address, even if the port is currently in use. This works because the
+     * kernel checks permissions first.
      *
      * @throws IOException if this process may not use the port, or the host is not this machine
      */
@@ -99,13 +106,13 @@ public record ListenAddress(String host, int port) {
         }
     }
 
-    /** {@code host:port}, IPv6 in brackets. */
+    /** Returns {@code host:port}, with an IPv6 host in brackets. */
     @Override
     public String toString() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /** Why listening on an address fails, in the words of the system, and what to do. */
+    /** Converts an operating system bind error into a message with the cause and a suggested fix. */
     public static String refusal(String system) {
         if (system.contains("Cannot assign requested address")) {
             return "Cannot assign requested address; this machine has no such address, choose one of its own";
@@ -116,7 +123,7 @@ public record ListenAddress(String host, int port) {
                     + " 'systemctl edit quorumgate' and add these lines under [Service]: AmbientCapabilities=CAP_NET_BIND_SERVICE,"
                     + " CapabilityBoundingSet=CAP_NET_BIND_SERVICE and PrivateUsers=no";
         }
-        // some libraries add calls and error numbers to the message
+        // Some libraries add call names and error numbers to the message.
         String reason = system.contains(IN_USE) ? IN_USE : system;
         return reason + "; stop the process that uses the port, or choose another address";
     }

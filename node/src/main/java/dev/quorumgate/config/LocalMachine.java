@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks the operating system about this machine. */
+/** A {@link Machine} that queries the operating system for the local host name and addresses. */
 final class LocalMachine implements Machine {
 
-    /** Java reports the name only if it can resolve it. */
+    /**
+     * The file that holds the host name on Linux. Preferred to the Java API, which fails if the name does not resolve.
+     */
     private static final Path NAME_ON_LINUX = Path.of("/proc/sys/kernel/hostname");
 
     @Override
@@ -66,7 +68,7 @@ final class LocalMachine implements Machine {
 
     @Override
     public Optional<String> addressTowards(String host) {
-        // A UDP socket only chooses a route when it connects. It sends nothing.
+        // Connecting a UDP socket selects a route without sending anything.
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(host, Member.ADMIN_PORT));
             return Optional.of(socket.getLocalAddress())
@@ -77,7 +79,7 @@ final class LocalMachine implements Machine {
         }
     }
 
-    /** The name of an interface, after the percent sign, means nothing on other machines. */
+    /** Formats an IP address without its {@code %interface} suffix, which is meaningless on other machines. */
     private static String text(InetAddress address) {
         return address.getHostAddress().replaceFirst("%.*", "");
     }

@@ -9,17 +9,26 @@ import java.util.Optional;
 
 /** The settings of the node that runs as a systemd service on this machine, from which CLI commands take their defaults. */
 public record LocalService(List<String> arguments, Map<String, String> environment, Machine machine) {
-    /** The launcher of a package sets this to the service's flags file, and adds the service's variables to the environment. */
+    /**
+     * The environment variable that names the service's flags file. The package launcher sets it, and also exports the
+     * service's own variables.
+     */
     static final String VARIABLE = "QUORUMGATE_SERVICE_FLAGS";
 
-    /** Returns empty on a machine without the service. A service may have variables, but no flags file. */
+    /**
+     * Returns the local systemd service's settings, or empty if this machine has no service. The flags file may be
+     * missing, because a service can be configured through environment variables alone.
+     */
     public static Optional<LocalService> of(Map<String, String> environment, Machine machine) {
         return Optional.ofNullable(environment.get(VARIABLE))
                 .map(file -> new LocalService(
                         Files.notExists(Path.of(file)) ? List.of() : List.of("@" + file), environment, machine));
     }
 
-    /** Returns the admin port. Invalid settings are ignored, because the service may still run with earlier ones. */
+    /**
+     * Returns the service's admin port. Invalid settings are ignored, because the service may still be running with its
+     * previous configuration.
+     */
     public int adminPort() {
         return newReader().readAdminPort();
     }
@@ -39,12 +48,12 @@ public record LocalService(List<String> arguments, Map<String, String> environme
     }
 
     /**
-     * The member that the systemd service on this machine is configured to be.
+     * The cluster member settings of the local systemd service.
      *
      * @param initialMembers the value of {@code --cluster.initial-members}
-     * @param joins whether {@code --cluster.join} is set
+     * @param joins true if {@code --cluster.join} is set
      * @param securityFlags the flags that enable TLS and authentication
-     * @param errors in the settings; the other components may then be wrong
+     * @param errors the configuration errors, if any; the other components may then be wrong
      */
     public record MemberSettings(
             Path storage,
@@ -53,7 +62,7 @@ public record LocalService(List<String> arguments, Map<String, String> environme
             boolean joins,
             List<String> securityFlags,
             Optional<String> errors) {
-        /** Whether this is the data directory of the service. It need not exist. */
+        /** Returns whether {@code directory} is the service's data directory. The directory need not exist. */
         public boolean owns(Path directory) {
             try {
                 return Files.isSameFile(

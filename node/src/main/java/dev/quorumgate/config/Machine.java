@@ -3,20 +3,26 @@ package dev.quorumgate.config;
 import java.util.List;
 import java.util.Optional;
 
-/** The name and the addresses of the machine that a process runs on. Each method may wait for the DNS. */
+/**
+ * Provides the host name and IP addresses of the machine that the process runs on. Any method may block on a DNS
+ * lookup.
+ */
 public interface Machine {
 
     Machine LOCAL = new LocalMachine();
 
-    /** Where a host name or an IP address leads on this machine. */
+    /** What a host name or IP address resolves to, as seen from this machine. */
     enum Location {
-        /** To an address that other machines cannot use. Debian and Ubuntu resolve the machine's own name to 127.0.1.1. */
+        /**
+         * A loopback address, which other machines cannot reach. Debian and Ubuntu resolve the local host name to
+         * 127.0.1.1.
+         */
         LOOPBACK,
-        /** To a network interface of this machine. */
+        /** The address of a network interface on this machine. */
         INTERFACE,
-        /** To another machine, or to a router that forwards ports. */
+        /** The address of another machine, or of a router that forwards ports. */
         ELSEWHERE,
-        /** The name is wrong, or the DNS does not answer. */
+        /** An unresolvable host: the name is wrong, or DNS is unavailable. */
         UNKNOWN;
 
         public boolean isHere() {
@@ -24,17 +30,17 @@ public interface Machine {
         }
     }
 
-    /** The host name; empty if the system does not report it. */
+    /** Returns the host name, or an empty string if the operating system does not report one. */
     String hostName();
 
     Location locate(String host);
 
-    /** The IP addresses of the network interfaces, without loopback and link-local ones. */
+    /** Returns the IP addresses of all network interfaces, excluding loopback and link-local addresses. */
     List<String> addresses();
 
-    /** The full name that an IP address resolves to; the address itself if there is none. */
+    /** Returns the fully qualified host name for an IP address, or the address itself if the lookup fails. */
     String nameOf(String address);
 
-    /** The IP address from which this machine connects to a host; empty if there is no route. */
+    /** Returns the local IP address used for connections to {@code host}, or empty if there is no route. */
     Optional<String> addressTowards(String host);
 }

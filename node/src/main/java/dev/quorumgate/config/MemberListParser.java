@@ -10,14 +10,17 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses lists of members such as {@code --cluster.initial-members}: {@code host1,n2=host2:9191:9192,n3=[fd00::3]:9191}. */
+/**
+ * Parses member lists in the syntax of {@code --cluster.initial-members}, such as
+ * {@code host1,n2=host2:9191:9192,n3=[fd00::3]:9191}.
+ */
 public final class MemberListParser {
     static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
-    /** The form of one member, for help texts and errors. */
+    /** The syntax of a member list entry, for help texts and error messages. */
     public static final String FORM = "[NAME=]HOST[:RAFTPORT[:ADMINPORT]]";
 
-    /** A host without a port. A number is a port whose colon is missing. */
+    /** Matches a host without a port. A bare number does not match, because it is a port with a missing colon. */
     static final Pattern HOST = Pattern.compile("\\[[^\\]]+]|(?!\\d+$)[\\w.-]+");
 
     private static final Pattern ENTRY = Pattern.compile(
@@ -26,10 +29,10 @@ public final class MemberListParser {
     private MemberListParser() {}
 
     /**
-     * Parses a list.
+     * Parses a comma-separated member list.
      *
-     * @param problems receives a sentence for each mistake
-     * @return empty if there are mistakes
+     * @param problems receives one message per error
+     * @return the members, or empty if the list is invalid
      */
     public static Optional<InitialMembers> parse(String text, Consumer<String> problems) {
         List<Member> members = new ArrayList<>();

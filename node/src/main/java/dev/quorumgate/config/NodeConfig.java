@@ -11,16 +11,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The configuration of a node, created by {@link NodeConfigReader}. Each part of the program gets its own part of it.
+ * The configuration of a node, created by {@link NodeConfigReader}. Each component receives only the section that it
+ * needs.
  *
  * @param storage the data directory
- * @param pushgatewayFile the file whose groups a node with a new data directory takes over
- * @param storageReserveBytes space to keep free on its disk
- * @param trashBytes room for deleted groups
- * @param backups empty if the node takes none by itself
- * @param shutdownDelay how long a stopping node keeps serving
- * @param shownFlags the flags for pages and responses
- * @param warnings about these settings, a sentence each
+ * @param pushgatewayFile the Pushgateway persistence file to import if the data directory is new
+ * @param storageReserveBytes the minimum free space on the data directory's disk
+ * @param trashBytes the maximum size of the trash, which holds deleted groups
+ * @param backups the scheduled backup settings, or empty if scheduled backups are disabled
+ * @param shutdownDelay how long the node keeps serving after a shutdown request
+ * @param shownFlags the flag values for the web UI and API responses
+ * @param warnings messages about settings that are valid but probably unintended
  */
 public record NodeConfig(
         Web web,
@@ -41,20 +42,22 @@ public record NodeConfig(
         FlagDisplayValues shownFlags,
         List<String> warnings) {
     /**
-     * HTTP.
+     * The HTTP server settings.
      *
-     * @param listenAddresses without effect with {@code systemdSocket}
-     * @param systemdSocket whether to serve on the socket that systemd passes
-     * @param configFile TLS, passwords and so on, in the format of the Prometheus exporters
-     * @param publicHealth whether health checks need no password
-     * @param trustedProxies the peers whose {@code X-Forwarded-For} is believed
-     * @param corsOrigins of the web pages that may push; empty if pushes get no CORS headers
-     * @param externalUrl URL of this node for users, without a slash at the end; empty for the address that it listens on
-     * @param prometheusUrl for links to graphs, without a slash at the end
-     * @param telemetryPath of the scrape, without the prefix
-     * @param routePrefix empty, or with a leading and without a trailing slash
-     * @param lifecycle whether HTTP requests may stop the node
-     * @param adminApi whether HTTP requests may delete everything
+     * @param listenAddresses the addresses to listen on, ignored if {@code systemdSocket} is true
+     * @param systemdSocket true to use systemd socket activation
+     * @param configFile the web configuration file, for settings such as TLS and basic auth, in the Prometheus exporter
+     *     format
+     * @param publicHealth true if health checks need no authentication
+     * @param trustedProxies the proxies whose {@code X-Forwarded-For} header is trusted
+     * @param corsOrigins the origins that may push from a browser, or empty if push responses have no CORS headers
+     * @param externalUrl the URL at which users reach this node, without a trailing slash, or empty to use the listen
+     *     address
+     * @param prometheusUrl the base URL for links to Prometheus graphs, without a trailing slash
+     * @param telemetryPath the scrape path, without the route prefix
+     * @param routePrefix the prefix of all HTTP paths, with a leading slash and no trailing slash, or an empty string
+     * @param lifecycle true if HTTP requests may stop the node
+     * @param adminApi true if HTTP requests may delete all groups
      */
     public record Web(
             List<ListenAddress> listenAddresses,
@@ -69,7 +72,10 @@ public record NodeConfig(
             String routePrefix,
             boolean lifecycle,
             boolean adminApi) {
-        /** The telemetry path as given, and as the Pushgateway normalizes it: {@code /m/} is served at {@code /m}. */
+        /**
+         * Returns the telemetry path both as configured and as the Pushgateway normalizes it. For example, {@code /m/}
+         * is also served at {@code /m}.
+         */
         public List<String> scrapePaths() {
             Deque<String> segments = new ArrayDeque<>();
             for (String segment : telemetryPath.split("/", -1)) {
@@ -84,7 +90,10 @@ public record NodeConfig(
                     .toList();
         }
 
-        /** A configuration with these addresses, and defaults for everything else, except that health checks need a password. */
+        /**
+         * Returns default HTTP settings for the given listen addresses, except that health checks require
+         * authentication.
+         */
         public static Web on(List<ListenAddress> listenAddresses) {
             return new Web(
                     listenAddresses,
@@ -103,16 +112,16 @@ public record NodeConfig(
     }
 
     /**
-     * The cluster.
+     * The cluster membership and network settings.
      *
-     * @param self this node
-     * @param initialMembers including {@code self}
-     * @param isAlone whether there is neither a member list nor a cluster to join
-     * @param join admin addresses, {@code host:port}, of members of the cluster to join; empty for none
-     * @param listenAddress for Raft
-     * @param adminListenAddress for operators and other nodes
-     * @param tls for connections between nodes; empty for none
-     * @param adminTls for the admin port; empty for none
+     * @param self this node's name and advertised addresses
+     * @param initialMembers the members of a new cluster, including {@code self}
+     * @param isAlone true if the flags specify neither a member list nor a cluster to join
+     * @param join the admin addresses ({@code host:port}) of the cluster to join, or empty if the node is not joining
+     * @param listenAddress the listen address for Raft traffic
+     * @param adminListenAddress the listen address for the admin API, used by operators and other nodes
+     * @param tls the TLS files for connections between nodes, or empty if TLS is disabled
+     * @param adminTls the TLS files for the admin port, or empty if TLS is disabled
      */
     public record Cluster(
             Member self,
@@ -130,9 +139,9 @@ public record NodeConfig(
     }
 
     /**
-     * Scheduled backups.
+     * The settings for scheduled backups.
      *
-     * @param keep how many backups of this node stay in the directory
+     * @param keep the number of this node's backups to keep in the directory
      */
     public record Backups(Path directory, Duration interval, int keep) {}
 
@@ -140,14 +149,14 @@ public record NodeConfig(
     public record TlsFiles(Path certificate, Path key, Path caCerts) {}
 
     /**
-     * Pushes.
+     * The settings for accepting pushes.
      *
-     * @param checked whether they are compared with other groups
-     * @param utf8Names whether names may have any characters
-     * @param dropsTimestamps whether the timestamps of samples are removed instead of refused
-     * @param bodyBytesMax before and after decompression
-     * @param commandBytesMax in the log, where large pushes are packed
-     * @param timeout how long they may wait for a leader
+     * @param checked true if pushes are checked for conflicts with other groups
+     * @param utf8Names true if metric and label names may contain any UTF-8 characters
+     * @param dropsTimestamps true to strip sample timestamps instead of rejecting the push
+     * @param bodyBytesMax the maximum body size, both before and after decompression
+     * @param commandBytesMax the maximum command size in the Raft log, where large pushes are compressed
+     * @param timeout how long a push may wait for a leader
      */
     public record Push(
             boolean checked,
@@ -156,29 +165,32 @@ public record NodeConfig(
             int bodyBytesMax,
             int commandBytesMax,
             Duration timeout) {
-        /** Each metric gets the grouping labels, so a group may become larger than its body. */
+        /**
+         * Returns the maximum size of a group. A group can be larger than the push body, because the grouping labels
+         * are added to each metric.
+         */
         public int groupBytesMax() {
             return Math.multiplyExact(2, bodyBytesMax);
         }
     }
 
     /**
-     * Exports of OpenTelemetry.
+     * The settings for receiving OpenTelemetry (OTLP) exports.
      *
-     * @param grpcAddress empty if they are accepted only over HTTP
-     * @param senderBytes room for all that the cluster remembers about their senders
+     * @param grpcAddress the gRPC listen address, or empty if exports are accepted only over HTTP
+     * @param senderBytes the memory budget for tracking OTLP senders
      */
     public record Otlp(Optional<ListenAddress> grpcAddress, long senderBytes) {}
 
     /**
-     * Limits for stored data and pushes; {@link #NONE} has none.
+     * The limits on stored data and pushes. The value {@link #NONE} means unlimited.
      *
-     * @param groups stored groups
-     * @param series stored series in all groups, as counted by {@code StateView.seriesCount}
-     * @param seriesPerPush series in one push
-     * @param labels labels of a series, including grouping labels
-     * @param labelNameBytes in UTF-8
-     * @param labelValueBytes in UTF-8
+     * @param groups the maximum number of stored groups
+     * @param series the maximum number of series across all groups, as counted by {@code StateView.seriesCount}
+     * @param seriesPerPush the maximum number of series in one push
+     * @param labels the maximum number of labels per series, including grouping labels
+     * @param labelNameBytes the maximum length of a label name, in UTF-8 bytes
+     * @param labelValueBytes the maximum length of a label value, in UTF-8 bytes
      */
     public record Limits(
             long groups, long series, long seriesPerPush, long labels, long labelNameBytes, long labelValueBytes) {
@@ -188,20 +200,20 @@ public record NodeConfig(
     }
 
     /**
-     * Scrapes.
+     * The settings for serving scrapes.
      *
-     * @param timeout how long they may wait for a majority
-     * @param maxStaleness maximum age of a view without a majority; zero for never
+     * @param timeout how long a scrape may wait for a quorum
+     * @param maxStaleness the maximum age of a state view served without a quorum, or zero to never serve stale data
      */
     public record Scrape(Duration timeout, Duration maxStaleness) {}
 
-    /** Replication. */
+    /** The Raft election timeout and snapshot thresholds. */
     public record Raft(Duration electionTimeout, long snapshotEntries, long snapshotLogBytes) {}
 
     /**
-     * Logs.
+     * The logging settings.
      *
-     * @param access whether each HTTP request is logged
+     * @param access true if each HTTP request is logged
      */
     public record Log(Level level, Format format, boolean access) {
         public enum Level {

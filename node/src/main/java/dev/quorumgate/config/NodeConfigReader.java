@@ -19,13 +19,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Makes a {@link NodeConfig} of flags and environment, or reports all mistakes in them. To find them all, it continues after a
- * mistake with another value.
+ * Builds a {@link NodeConfig} from flags and environment variables. After an invalid value, the reader continues with a
+ * fallback, so that all errors are reported together.
  */
 public final class NodeConfigReader {
     private static final int DEFAULT_COMMAND_BYTES = 16 << 20;
 
-    /** The spellings of true and false of the Pushgateway, and of Ansible and shell scripts. */
+    /** The accepted spellings of a true flag value, as used by the Pushgateway, Ansible and shell scripts. */
     private static final Set<String> ON = Set.of("true", "t", "1", "yes", "on");
 
     private static final Set<String> OFF = Set.of("false", "f", "0", "no", "off");
@@ -46,10 +46,10 @@ public final class NodeConfigReader {
     }
 
     /**
-     * Reads the configuration.
+     * Parses and validates the node configuration.
      *
-     * @param arguments after {@code serve}
-     * @throws InvalidConfigException with all mistakes
+     * @param arguments the command-line arguments after {@code serve}
+     * @throws InvalidConfigException if any setting is invalid; the message lists all errors
      */
     public static NodeConfig read(List<String> arguments, Map<String, String> environment)
             throws InvalidConfigException {
@@ -71,7 +71,7 @@ public final class NodeConfigReader {
     }
 
     Optional<NodeConfig.TlsFiles> readServiceTls() {
-        // The working directory of a service is the root.
+        // A systemd service resolves relative paths against the root directory.
         Path root = Path.of("/");
         return memberTls()
                 .map(own -> new NodeConfig.TlsFiles(
@@ -140,7 +140,10 @@ public final class NodeConfigReader {
                 warnings(EnvironmentCheck.warnings(environment, values), web, cluster));
     }
 
-    /** The values of all flags, two of them as the Pushgateway shows them. */
+    /**
+     * Builds the flag values for display. The route prefix and persistence interval are normalized as in the
+     * Pushgateway.
+     */
     private FlagDisplayValues shownFlags(String routePrefix, Path storage) {
         SortedMap<String, String> shown = new TreeMap<>();
         Flag.all().forEach(flag -> shown.put(flag.flagName(), String.join(",", values.getAll(flag))));
@@ -208,8 +211,8 @@ public final class NodeConfigReader {
     }
 
     /**
-     * Like in the Pushgateway: the flag, or else the path of the external URL, with a leading slash and without a trailing
-     * one.
+     * Returns {@code --web.route-prefix}, which defaults to the external URL's path as in the Pushgateway. A non-empty
+     * prefix has a leading slash and no trailing slash.
      */
     private String routePrefix(ExternalUrl externalUrl) {
         String prefix = values.get(Flag.WEB_ROUTE_PREFIX);
@@ -220,7 +223,7 @@ public final class NodeConfigReader {
         return prefix.isEmpty() || prefix.startsWith("/") ? prefix : "/" + prefix;
     }
 
-    /** Pages, logs and other members get to see the URL. */
+    /** Removes the credentials from a URL, because the URL is exposed in the web UI, in logs and to other members. */
     private static String withoutPassword(String url) {
         return url.replaceFirst("//[^/]*@", "//");
     }
@@ -233,7 +236,10 @@ public final class NodeConfigReader {
         });
     }
 
-    /** The Pushgateway joins the path to the route prefix, so it needs a leading slash only without a prefix. */
+    /**
+     * Reads {@code --web.telemetry-path}. As in the Pushgateway, the path is appended to the route prefix, so a leading
+     * slash is required only if the prefix is empty.
+     */
     private String telemetryPath(String routePrefix) {
         String path = values.get(Flag.WEB_TELEMETRY_PATH);
         if (!(routePrefix + path).startsWith("/")) {
@@ -242,7 +248,9 @@ public final class NodeConfigReader {
         return path.replaceFirst("^/*", "/");
     }
 
-    /** The interval is only displayed, so it has no range. */
+    /**
+     * Reads and normalizes {@code --persistence.interval}. The value is only displayed, so its range is not checked.
+     */
     private String persistenceInterval() {
         String text = values.get(Flag.PERSISTENCE_INTERVAL);
         Optional<String> shown = Quantities.duration(text.replaceFirst("^[+-]", ""))
@@ -333,7 +341,10 @@ public final class NodeConfigReader {
                 optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(directory.caCerts())));
     }
 
-    /** Either all three files or none. An empty value, as of an unset variable, is a mistake. */
+    /**
+     * Reads the certificate, key and CA flags, which must be set together. Returns empty if none is set. An empty
+     * value, for example from an unset shell variable, is an error.
+     */
     private Optional<NodeConfig.TlsFiles> tlsFiles(Flag certificate, Flag key, Flag caCerts) {
         List<Flag> flags = List.of(certificate, key, caCerts);
         if (flags.stream().noneMatch(values::isGiven)) {
@@ -401,7 +412,10 @@ public final class NodeConfigReader {
         return valid(flag, expected, value.filter(any -> any.compareTo(min) >= 0 && any.compareTo(max) <= 0), min);
     }
 
-    /** The value of a flag. Without a value, the text of the flag is reported as a mistake. */
+    /**
+     * Returns the parsed flag value if present. Otherwise records an error that quotes the raw value, and returns the
+     * fallback.
+     */
     private <T> T valid(Flag flag, String expected, Optional<T> value, T otherwise) {
         if (value.isEmpty()) {
             problems.add(flag, "expected " + expected + ", got '" + values.get(flag) + "'");
@@ -416,8 +430,8 @@ public final class NodeConfigReader {
                 bool(Flag.PUSH_ENABLE_UTF8_NAMES),
                 bool(Flag.PUSH_DROP_TIMESTAMPS),
                 bodyBytesMax,
-                // Ratis keeps a buffer of this size even while idle. The default relies on packing, and a given size
-                // must fit without.
+                // Ratis keeps a buffer of this size even while idle. The default relies on compression, but an
+                // explicitly configured body size must fit uncompressed.
                 values.isGiven(Flag.PUSH_MAX_BODY_SIZE) ? 2 * bodyBytesMax : DEFAULT_COMMAND_BYTES,
                 duration(Flag.PUSH_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(5)));
     }

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The member whose data a directory has.
+ * The member name and host recorded in a data directory.
  *
- * @param host at which the other members know it; empty if they know none, or only a loopback address
+ * @param host the host at which other members reach this member, or empty if the host is unknown or a loopback address
  */
 record StoredMember(String name, Optional<String> host) {
 
-    /** Reads a directory without taking its lock. The result is empty for a directory without data. */
+    /** Reads the stored member without locking the data directory. Returns empty if the directory has no data. */
     static Optional<StoredMember> in(Path storage) {
         return DataDirectory.identityIn(storage)
                 .map(identity -> new StoredMember(identity.node(), host(storage, identity)));
@@ -29,7 +29,7 @@ record StoredMember(String name, Optional<String> host) {
                     .filter(host -> !Member.isLoopback(host))
                     .findFirst();
         } catch (IOException e) {
-            return Optional.empty(); // a start reports that when it opens the directory
+            return Optional.empty(); // startup reports the error when it opens the directory
         }
     }
 }

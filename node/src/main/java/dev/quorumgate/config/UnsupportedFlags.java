@@ -4,14 +4,14 @@ import dev.quorumgate.common.text.Quantities;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Flags of forks and packages of the Pushgateway, each with what replaces it here. */
+/** Provides migration advice for flags that exist only in forks and distribution packages of the Pushgateway. */
 final class UnsupportedFlags {
     private UnsupportedFlags() {}
 
     /**
-     * Returns what to do instead; empty for any other flag.
+     * Returns advice on replacing an unsupported flag, or empty if the flag is not recognized.
      *
-     * @param name without dashes
+     * @param name the flag name without the leading dashes
      */
     static Optional<String> advice(String name, String value) {
         return switch (name) {

@@ -1,9 +1,9 @@
 /**
- * The configuration. Flags and environment variables become an immutable {@link dev.quorumgate.config.NodeConfig}, or a
- * list of all mistakes. To add a flag, start at {@link dev.quorumgate.config.Flag}.
+ * Parses flags and environment variables into an immutable {@link dev.quorumgate.config.NodeConfig}, or reports all
+ * their errors. To add a flag, start at {@link dev.quorumgate.config.Flag}.
  *
- * <p>The other commands read their flags with picocli. It does not suit {@code serve}: it loses some mistakes when
- * there are several, its files of arguments cannot be UTF-16, which PowerShell writes, and it adds 30 ms to each start.
+ * <p>The other CLI commands use picocli, which does not suit {@code serve}: picocli omits some errors when there are
+ * several, cannot read the UTF-16 argument files that PowerShell writes, and adds 30 ms to startup.
  */
 @NullMarked
 package dev.quorumgate.config;

@@ -1,6 +1,6 @@
 /**
- * What a node does for its clients, without any protocol. {@code http} and {@code admin} translate requests into calls
- * of these packages.
+ * The protocol-independent services that a node provides to its clients. The {@code http} and {@code admin} packages
+ * translate requests into calls to these services.
  */
 @NullMarked
 package dev.quorumgate.gateway;

@@ -2,7 +2,7 @@ package dev.quorumgate.common.tree;
 
 import java.util.Arrays;
 
-/** Copies arrays with one element more or less. */
+/** Copy-on-write array operations. Each method returns a new array and leaves its arguments unchanged. */
 final class ArrayEdits {
     private ArrayEdits() {}
 
@@ -19,7 +19,10 @@ final class ArrayEdits {
         return copy;
     }
 
-    /** Does not use {@code clone}, which is a slow call into the JVM unless the optimizing compiler has replaced it. */
+    /**
+     * Returns a copy of the array with one element replaced. Avoids {@code clone}, which is a slow call into the JVM
+     * until the optimizing JIT compiler replaces the call.
+     */
     static Object[] replace(Object[] array, int position, Object element) {
         Object[] copy = new Object[array.length];
         System.arraycopy(array, 0, copy, 0, array.length);

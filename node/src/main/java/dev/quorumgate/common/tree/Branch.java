@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** An inner node: adjacent subtrees of the same depth, with the first key of each. */
+/** An inner node of a {@link SortedTree}. Holds adjacent subtrees of equal depth, and the first key of each subtree. */
 final class Branch<K, V> extends Node<K, V> {
     static final int CHILDREN_MAX = 32;
 
@@ -58,14 +58,20 @@ final class Branch<K, V> extends Node<K, V> {
         return (K) firstKeys[0];
     }
 
-    /** Returns a copy with {@code grown} in place of the child at {@code position}. */
+    /**
+     * Returns a copy of this branch in which the result of an insertion replaces the child at {@code position}. Splits
+     * the copy if it overflows.
+     */
     Grown<K, V> withChild(int position, Grown<K, V> grown) {
         Branch<K, V> updated = replacing(position, grown.left());
         Node<K, V> right = grown.right();
         return right == null ? Grown.one(updated) : updated.inserting(position + 1, right);
     }
 
-    /** Returns a copy with {@code reduced} in place of the child at {@code position}; null if nothing is left. */
+    /**
+     * Returns a copy of this branch in which the result of a removal replaces the child at {@code position}, or null if
+     * no entries remain.
+     */
     @Nullable
     Node<K, V> withReducedChild(int position, @Nullable Node<K, V> reduced) {
         if (reduced == null) {
@@ -109,7 +115,7 @@ final class Branch<K, V> extends Node<K, V> {
         return rest.size == size ? this : rest;
     }
 
-    /** Joins the child at {@code position} with a neighbour if it has become sparse and both fit into one node. */
+    /** Merges the child at {@code position} with a sibling if the child is sparse and both fit into one node. */
     private Branch<K, V> mended(int position) {
         if (!child(position).isSparse()) {
             return this;
@@ -125,7 +131,10 @@ final class Branch<K, V> extends Node<K, V> {
         return this;
     }
 
-    /** Returns a copy in which the child at {@code position} has other values for the same keys. */
+    /**
+     * Returns a copy of this branch with the child at {@code position} replaced. The new child must have the same keys
+     * as the old child.
+     */
     Branch<K, V> withValues(int position, Node<K, V> child) {
         return new Branch<>(firstKeys, ArrayEdits.replace(children, position, child), size);
     }
@@ -153,14 +162,17 @@ final class Branch<K, V> extends Node<K, V> {
         if (nodes.length <= CHILDREN_MAX) {
             return Grown.one(new Branch<>(keys, nodes, size + child.size()));
         }
-        // As in a leaf, growth in order leaves full nodes.
+        // As in a leaf, splitting at the end keeps nodes full when keys are inserted in ascending order.
         int cut = position == nodes.length - 1 ? nodes.length - 1 : nodes.length / 2;
         return Grown.two(
                 counted(Arrays.copyOfRange(keys, 0, cut), Arrays.copyOfRange(nodes, 0, cut)),
                 counted(Arrays.copyOfRange(keys, cut, keys.length), Arrays.copyOfRange(nodes, cut, nodes.length)));
     }
 
-    /** Returns the last child whose first key is not above {@code key}, or the first child if all are above. */
+    /**
+     * Returns the index of the last child whose first key is less than or equal to {@code key}, or 0 if there is no
+     * such child.
+     */
     @SuppressWarnings("unchecked") // only keys of type K are ever stored
     int childFor(K key, Comparator<? super K> order) {
         int low = 1;

@@ -9,20 +9,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adjacent entries of a {@link SortedTree}. Immutable, and shared by all versions in which none of its entries has changed. Never
- * empty.
+ * A leaf node of a {@link SortedTree}, which holds adjacent entries. Immutable and never empty. Tree versions share a
+ * leaf until one of its entries changes.
  */
 public final class Leaf<K, V> extends Node<K, V> {
     /**
-     * Number of entries at which a leaf is split. Large leaves give a scrape few chunks that compress well. Small leaves make the
-     * copy for each write cheap.
+     * The maximum number of entries per leaf. Larger leaves give a scrape fewer chunks that compress better, but make
+     * the copy on each write more expensive.
      */
     static final int SIZE_MAX = 64;
 
     private final Object[] keys;
     private final Object[] values;
 
-    /** Data that a reader has derived from this leaf; written under its lock. */
+    /** Cached values that readers have computed from this leaf. Written only while synchronized on the leaf. */
     private volatile List<Object> derived = List.of();
 
     Leaf(Object[] keys, Object[] values) {
@@ -45,17 +45,17 @@ public final class Leaf<K, V> extends Node<K, V> {
         return (K) keys[position];
     }
 
-    /** Returns the value for {@link #key}. */
+    /** Returns the value of the entry at {@code position}. */
     @SuppressWarnings("unchecked") // only values of type V are ever stored
     public V value(int position) {
         return (V) values[position];
     }
 
     /**
-     * Returns the result of {@code compute} for this leaf, and keeps it for later calls.
+     * Returns the value of the given type that is cached on this leaf, computing the value on first use.
      *
-     * <p>A leaf keeps one value of each type, and {@code compute} must depend on the leaf alone. Of concurrent calls, one
-     * computes, and the others wait for it. If all computed the same value, they would need the memory several times.
+     * <p>A leaf caches one value per type, so {@code compute} must depend only on the leaf. Concurrent callers wait for
+     * a single computation, because duplicate computations would multiply memory usage.
      */
     public <T> T derived(Class<T> type, Function<? super Leaf<K, V>, ? extends T> compute) {
         T known = known(type);
@@ -98,7 +98,7 @@ public final class Leaf<K, V> extends Node<K, V> {
                     new Leaf<>(ArrayEdits.insert(keys, position, key), ArrayEdits.insert(values, position, value)));
         }
         if (position == keys.length) {
-            // Keys that arrive in order, as when a store is loaded, leave full leaves.
+            // Keeps leaves full when keys are inserted in ascending order, as when the store is loaded.
             return Grown.two(this, Leaf.of(key, value));
         }
         int middle = keys.length / 2;
@@ -153,7 +153,10 @@ public final class Leaf<K, V> extends Node<K, V> {
         return new Leaf<>(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(values, from, to));
     }
 
-    /** Returns the position of this very instance, from {@code first} on; -1 if it is not there. It reads no key, which would be a cache miss. */
+    /**
+     * Returns the position of {@code key} at or after a start position, or -1 if not found. Compares by identity,
+     * because dereferencing a key would cause a cache miss.
+     */
     int positionOfInstance(K key, int first) {
         for (int position = first; position < keys.length; position++) {
             if (keys[position] == key) {
@@ -163,7 +166,7 @@ public final class Leaf<K, V> extends Node<K, V> {
         return -1;
     }
 
-    /** Returns the position of {@code key}, or -1 minus the position where it would be inserted. */
+    /** Returns the position of {@code key}, or {@code -1 - insertionPoint} if the key is absent. */
     int position(K key, Comparator<? super K> order) {
         int low = 0;
         int high = keys.length - 1;
@@ -181,7 +184,10 @@ public final class Leaf<K, V> extends Node<K, V> {
         return -1 - low;
     }
 
-    /** Returns the position of the lowest key that is not below this one; the size if there is none. */
+    /**
+     * Returns the position of the least key greater than or equal to {@code key}, or the leaf size if there is no such
+     * key.
+     */
     public int ceiling(K key, Comparator<? super K> order) {
         int position = position(key, order);
         return position < 0 ? -1 - position : position;

@@ -13,10 +13,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sorted map (a B+ tree). A write creates the next version by copying one path, which takes O(log n) time and
- * memory. Readers can keep earlier versions at no cost.
+ * An immutable sorted map, implemented as a persistent B+ tree. A write creates a new version by copying one
+ * root-to-leaf path, which takes O(log n) time and memory. Readers can keep earlier versions without copying them.
  *
- * <p>Two trees with equal entries may have different leaves. Only memory and speed may depend on that.
+ * <p>Trees with equal entries may have different leaf boundaries. Those boundaries must affect only memory usage and
+ * speed, never results.
  */
 public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     private final Comparator<? super K> order;
@@ -31,7 +32,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return new SortedTree<>(order, null);
     }
 
-    /** Creates a tree in linear time. The keys must be ascending, and each has the value at its position. */
+    /** Builds a tree in linear time from parallel lists of keys and values. The keys must be in ascending order. */
     public static <K, V> SortedTree<K, V> ofSorted(Comparator<? super K> order, List<K> keys, List<V> values) {
         List<Node<K, V>> level = new ArrayList<>();
         for (int from = 0; from < keys.size(); from += Leaf.SIZE_MAX) {
@@ -61,17 +62,17 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return slot(key).value();
     }
 
-    /** Returns the path to {@code key}, or to the place where it would be. */
+    /** Returns the path to {@code key}, or to its insertion point if the key is absent. */
     public TreePath<K, V> slot(K key) {
         return TreePath.search(order, root, key);
     }
 
-    /** Returns the lowest key; null if the tree is empty. */
+    /** Returns the least key, or null if the tree is empty. */
     public @Nullable K firstKey() {
         return root == null ? null : root.firstKey();
     }
 
-    /** Returns the lowest key that is not below {@code from}; null if there is none. */
+    /** Returns the least key greater than or equal to {@code from}, or null if there is no such key. */
     public @Nullable K ceilingKey(K from) {
         Node<K, V> node = root;
         K above = null; // the first key after the current subtree
@@ -91,7 +92,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return above;
     }
 
-    /** Returns the highest key that is below {@code limit}; null if there is none. */
+    /** Returns the greatest key strictly less than {@code limit}, or null if there is no such key. */
     public @Nullable K lowerKey(K limit) {
         Node<K, V> node = root;
         if (node == null || order.compare(node.firstKey(), limit) >= 0) {
@@ -106,23 +107,24 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return leaf.key((position < 0 ? -1 - position : position) - 1);
     }
 
-    /** Returns this map with {@code value} for {@code key}, which may have had another value before. */
+    /** Returns a copy of this tree that maps {@code key} to {@code value}, replacing any previous value. */
     public SortedTree<K, V> with(K key, V value) {
         return slot(key).with(value);
     }
 
     /**
-     * Returns the place of a key, which is probably that of {@code hint} or the next one. The hint may be from any tree; a wrong one only
-     * costs time.
+     * Returns the path to {@code key}, first trying the position of {@code hint} and the next position. The hint may
+     * come from any tree, and a wrong hint only costs time.
      */
     public TreePath<K, V> slotNear(K key, @Nullable TreePath<K, ?> hint) {
         return hint == null ? slot(key) : TreePath.near(hint, order, root, key);
     }
 
     /**
-     * Returns the values for the keys in a leaf of another tree. This is quick if both trees have the same instances of the keys.
+     * Returns this tree's values for the keys in another tree's leaf. The lookup is fast if both trees share the same
+     * key instances.
      *
-     * @throws NoSuchElementException if this tree lacks one of them
+     * @throws NoSuchElementException if any key is missing from this tree
      */
     public List<V> valuesFor(Leaf<K, ?> keys) {
         List<V> values = new ArrayList<>(keys.size());
@@ -143,13 +145,16 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return values;
     }
 
-    /** Returns this map without {@code key}; this instance if it does not have the key. */
+    /** Returns a copy of this tree without {@code key}, or this tree if the key is absent. */
     public SortedTree<K, V> without(K key) {
         TreePath<K, V> slot = slot(key);
         return slot.value() == null ? this : slot.without();
     }
 
-    /** Returns the entries with these keys. Leaves that lose nothing are shared, with the data that was derived from them. */
+    /**
+     * Returns a tree with only the entries whose keys match the predicate. Unchanged leaves are shared, along with
+     * their cached values.
+     */
     public SortedTree<K, V> filter(Predicate<? super K> isKept) {
         return new SortedTree<>(order, root == null ? null : root.filter(isKept));
     }
@@ -163,7 +168,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         }
     }
 
-    /** Calls {@code visitor} with each entry in ascending order of keys, beginning at {@code first}, until it returns false. */
+    /** Visits the entries in ascending key order, starting at {@code first}, until {@code visitor} returns false. */
     public void visitFrom(K first, BiPredicate<? super K, ? super V> visitor) {
         LeafIterator<K, V> leaves = new LeafIterator<>(root, first, order);
         boolean goesOn = true;
@@ -177,23 +182,29 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         }
     }
 
-    /** Returns the values from {@code first} on, up to the first key that is not wanted. The caller may change the list. */
+    /**
+     * Returns a mutable list of values in key order, starting at {@code first} and stopping before the first key that
+     * fails the predicate.
+     */
     public List<V> valuesFrom(K first, Predicate<? super K> isWanted) {
         List<V> values = new ArrayList<>();
         visitFrom(first, (key, value) -> isWanted.test(key) && values.add(value));
         return values;
     }
 
-    /** Receives the entries that differ between two versions. */
+    /** Receives the entries that differ between two versions of a tree. */
     @FunctionalInterface
     public interface Differing<K, V> {
-        /** One of the values is null if only the other version has the key. */
+        /**
+         * Handles an added, removed or changed entry. {@code before} is null for an added key, and {@code after} is
+         * null for a removed key.
+         */
         void differs(K key, @Nullable V before, @Nullable V after);
     }
 
     /**
-     * Calls {@code visitor} with each entry that has another value instance than in {@code before}, in ascending order of keys.
-     * The time depends on the number of changes if this tree was made from the other one.
+     * Visits each entry that differs between {@code before} and this tree, in ascending key order. Values are compared
+     * by identity. If this tree was derived from {@code before}, the running time depends on the number of changes.
      */
     public void visitDifferences(SortedTree<K, V> before, Differing<? super K, ? super V> visitor) {
         new TreeDiff<>(order, before.root, root, visitor).visit();
@@ -205,13 +216,13 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return new LeafIterator<>(root);
     }
 
-    /** Returns the leaves from the one that has {@code first}, or would have it. */
+    /** Returns the leaves in key order, starting with the leaf that contains or would contain {@code first}. */
     public Iterable<Leaf<K, V>> leavesFrom(K first) {
         return () -> new LeafIterator<>(root, first, order);
     }
 
     private static final class LeafIterator<K, V> implements Iterator<Leaf<K, V>> {
-        /** Subtrees that are still to be visited, with the next one on top. */
+        /** The stack of unvisited subtrees, with the next subtree on top. */
         private final Deque<Node<K, V>> ahead = new ArrayDeque<>();
 
         LeafIterator(@Nullable Node<K, V> root) {
@@ -220,7 +231,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
             }
         }
 
-        /** Begins with the leaf that has {@code first}, or would have it. */
+        /** Creates an iterator that starts at the leaf that contains or would contain {@code first}. */
         LeafIterator(@Nullable Node<K, V> root, K first, Comparator<? super K> order) {
             Node<K, V> node = root;
             while (node instanceof Branch<K, V> branch) {

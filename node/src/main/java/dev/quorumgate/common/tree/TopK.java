@@ -4,12 +4,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Keeps the first few of many elements in an order, so that a page of a long list needs no memory for the rest. For one thread. */
+/**
+ * Retains only the k smallest elements offered, so that one page of a long list can be sorted without holding the whole
+ * list in memory. Not thread-safe.
+ */
 public final class TopK<T> {
     private final Comparator<T> order;
     private final int most;
 
-    /** The last one is on top. */
+    /** A max-heap of the retained elements, so that the head is the next element to evict. */
     private final PriorityQueue<T> kept;
 
     public TopK(Comparator<T> order, int most) {

@@ -5,7 +5,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up keys in any order. The key that was found last and the one after it need no search. For one thread. */
+/**
+ * Looks up keys in a {@link SortedTree}, optimized for sequential access. Keys may come in any order, but the current
+ * key and the next key in its leaf need no search. Not thread-safe.
+ */
 public final class TreeCursor<K, V> {
     private final SortedTree<K, V> tree;
     private @Nullable Leaf<K, V> leaf;
@@ -15,7 +18,7 @@ public final class TreeCursor<K, V> {
         this.tree = tree;
     }
 
-    /** Moves to a key and returns its value. It returns null and stays if the tree lacks the key. */
+    /** Moves the cursor to {@code key} and returns its value. If the key is absent, returns null without moving. */
     public @Nullable V seek(K key) {
         for (int i = position; leaf != null && i < Math.min(position + 2, leaf.size()); i++) {
             if (leaf.key(i).equals(key)) {
@@ -31,7 +34,11 @@ public final class TreeCursor<K, V> {
         return slot.value();
     }
 
-    /** Returns the element for the key that was found last, from a list with one for each position in its leaf. */
+    /**
+     * Returns the list element that corresponds to the cursor's current entry.
+     *
+     * @param list maps a leaf to a list with one element per leaf entry
+     */
     public <T> T in(Function<Leaf<K, V>, List<T>> list) {
         return list.apply(Objects.requireNonNull(leaf)).get(position);
     }

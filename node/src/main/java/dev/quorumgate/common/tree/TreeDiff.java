@@ -4,8 +4,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares two versions of a tree. Subtrees that both versions share are skipped, so the time depends on the number of changes and
- * not on the size.
+ * Compares two versions of a {@link SortedTree}. Shared subtrees are skipped, so the running time depends on the number
+ * of changes rather than the tree size.
  */
 final class TreeDiff<K, V> {
     private final Comparator<? super K> order;
@@ -45,7 +45,7 @@ final class TreeDiff<K, V> {
     }
 
     private void compare(Node<K, V> old, Node<K, V> now) {
-        // Versions share nearly all keys, and reading one is a cache miss.
+        // Versions share nearly all key instances, and dereferencing a key causes a cache miss.
         int comparison = before.key() == after.key() ? 0 : order.compare(before.key(), after.key());
         if (comparison < 0) {
             removed();
@@ -70,7 +70,10 @@ final class TreeDiff<K, V> {
         }
     }
 
-    /** Both begin with the same key. The larger subtree is entered first, because the other one may be part of it. */
+    /**
+     * Advances the comparison of two subtrees that start with the same key. Descends into the larger subtree first,
+     * because it may contain the smaller subtree.
+     */
     private void same(Node<K, V> old, Node<K, V> now) {
         boolean entered = old.size() >= now.size() ? before.enter() || after.enter() : after.enter() || before.enter();
         if (!entered) {

@@ -5,15 +5,15 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a key in one version of a tree, or the place where it would be. It is found once. Reads and writes then need no
- * further comparisons of keys. For immediate use.
+ * The path to a key, or to its insertion point, in one version of a {@link SortedTree}. Reads and writes through the
+ * path need no further key comparisons. Intended to be short-lived.
  */
 public final class TreePath<K, V> {
     private final Comparator<? super K> order;
     private final @Nullable Node<K, V> root;
     private final K key;
 
-    /** The position of the selected child in each branch, from the root down. Never changed, and shared between paths. */
+    /** The index of the selected child in each branch, from the root down. Shared between paths, and never modified. */
     private final int[] taken;
 
     private final @Nullable Leaf<K, V> leaf;
@@ -48,7 +48,10 @@ public final class TreePath<K, V> {
         return new TreePath<>(order, root, key, taken, leaf, leaf == null ? -1 : leaf.position(key, order));
     }
 
-    /** Looks at the place of {@code hint} and the one after it, and searches if the key is at neither. */
+    /**
+     * Returns the path to {@code key}. Tries the position of {@code hint} and the next position before searching from
+     * the root.
+     */
     static <K, V> TreePath<K, V> near(
             TreePath<K, ?> hint, Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
         Node<K, V> node = root;
@@ -65,22 +68,22 @@ public final class TreePath<K, V> {
         return search(order, root, key);
     }
 
-    /** Returns the value of the key; null if the tree does not have it. */
+    /** Returns the value of this path's key, or null if the key is absent. */
     public @Nullable V value() {
         return leaf == null || position < 0 ? null : leaf.value(position);
     }
 
-    /** Returns the leaf of the key; null if the tree is empty. */
+    /** Returns the leaf that contains or would contain the key, or null if the tree is empty. */
     public @Nullable Leaf<K, V> leaf() {
         return leaf;
     }
 
-    /** Returns the position in the {@link #leaf}; negative if the key is not there. */
+    /** Returns the key's position in its {@link #leaf}, or a negative number if the key is absent. */
     public int position() {
         return position;
     }
 
-    /** Returns the tree with {@code value} for the key. */
+    /** Returns a copy of the tree that maps this path's key to {@code value}. */
     public SortedTree<K, V> with(V value) {
         if (root == null) {
             return new SortedTree<>(order, Leaf.of(key, value));
@@ -93,7 +96,7 @@ public final class TreePath<K, V> {
         return new SortedTree<>(order, right == null ? grown.left() : Branch.of(grown.left(), right));
     }
 
-    /** Returns the tree without the key, which must exist. */
+    /** Returns a copy of the tree without this path's key, which must be present. */
     SortedTree<K, V> without() {
         if (root == null || position < 0) {
             throw new IllegalStateException("the tree does not hold " + key);

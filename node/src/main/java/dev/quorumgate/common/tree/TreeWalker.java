@@ -5,12 +5,15 @@ import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A place in a tree: before a subtree that has not been entered, or at an entry of a leaf. Moves in the order of keys. */
+/**
+ * Traverses a tree in key order, and can skip whole subtrees. The walker is positioned either before an unvisited
+ * subtree or at a leaf entry.
+ */
 final class TreeWalker<K, V> {
-    /** Subtrees that are still ahead, with the next one on top. */
+    /** The stack of remaining subtrees, with the current subtree on top. */
     private final Deque<Node<K, V>> ahead = new ArrayDeque<>();
 
-    /** The position in the leaf on top; 0 if the top is a branch. */
+    /** The position in the current leaf, or 0 if the current node is a branch. */
     private int position;
 
     TreeWalker(@Nullable Node<K, V> root) {
@@ -19,13 +22,16 @@ final class TreeWalker<K, V> {
         }
     }
 
-    /** Returns the subtree at this place; null at the end. */
+    /** Returns the current subtree, or null at the end of the tree. */
     @Nullable
     Node<K, V> node() {
         return ahead.peek();
     }
 
-    /** Returns whether everything up to the end of the subtree is the same object in both. */
+    /**
+     * Returns whether both walkers are at the same position in the same node instance, so that the rest of the subtree
+     * is identical.
+     */
     boolean isAtSamePlaceAs(TreeWalker<K, V> other) {
         return ahead.peek() == other.ahead.peek() && position == other.position;
     }
@@ -35,12 +41,12 @@ final class TreeWalker<K, V> {
         return node instanceof Leaf<K, V> leaf ? leaf.key(position) : node.firstKey();
     }
 
-    /** Returns the value of the entry; only in a leaf. */
+    /** Returns the value of the current entry. The current node must be a leaf. */
     V value() {
         return ((Leaf<K, V>) top()).value(position);
     }
 
-    /** Goes to the first child of a branch; returns false in a leaf. */
+    /** Moves to the first child of the current branch. Returns false without moving if the current node is a leaf. */
     boolean enter() {
         if (!(top() instanceof Branch<K, V> branch)) {
             return false;
@@ -52,7 +58,7 @@ final class TreeWalker<K, V> {
         return true;
     }
 
-    /** Goes to the next entry; only in a leaf. */
+    /** Moves to the next entry. The current node must be a leaf. */
     void next() {
         position++;
         if (position == top().size()) {
@@ -60,7 +66,6 @@ final class TreeWalker<K, V> {
         }
     }
 
-    /** Goes behind the subtree. */
     void skip() {
         ahead.pop();
         position = 0;

@@ -1,8 +1,8 @@
 /**
- * An immutable sorted map whose versions share structure. Each leaf can keep data that readers derive from it.
+ * An immutable sorted map whose versions share structure. Each leaf can cache values that readers compute from it.
  *
- * <p>All views of the groups consist of such trees. A write copies one path, and a reader can keep a version as long as
- * it likes. Start at {@link dev.quorumgate.common.tree.SortedTree}.
+ * <p>State views are built from these trees. A write copies one root-to-leaf path, and a reader can keep a version
+ * indefinitely. Start at {@link dev.quorumgate.common.tree.SortedTree}.
  */
 @NullMarked
 package dev.quorumgate.common.tree;

@@ -3,9 +3,9 @@ package dev.quorumgate.common.yaml;
 import java.nio.file.Path;
 import org.yaml.snakeyaml.error.Mark;
 
-/** A position in a file; lines and columns count from 1. */
+/** A position in a YAML file. Lines and columns are 1-based. */
 public record SourcePosition(Path file, int line, int column) implements Comparable<SourcePosition> {
-    /** Stands for a text whose file is not known. */
+    /** The placeholder path for YAML input that has no file name. */
     public static final Path UNNAMED = Path.of("");
 
     public static SourcePosition of(Path file, Mark mark) {
@@ -16,7 +16,7 @@ public record SourcePosition(Path file, int line, int column) implements Compara
         return new SourcePosition(file, 1, 1);
     }
 
-    /** Orders the places of one file. */
+    /** Compares positions by line and then by column, ignoring the file. */
     @Override
     public int compareTo(SourcePosition other) {
         return line != other.line ? Integer.compare(line, other.line) : Integer.compare(column, other.column);

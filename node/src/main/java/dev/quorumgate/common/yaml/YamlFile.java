@@ -14,17 +14,21 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
 /**
- * Parses YAML 1.1, like the Pushgateway, into nodes that know their positions. It creates no objects from tags.
+ * Parses YAML 1.1, as the Pushgateway does, into nodes with source positions. Never instantiates objects from tags.
  *
- * <p>Jackson's YAML module cannot replace it. It stops at the first mistake and quotes the value, which may be a password.
- * It reads YAML 1.2, in which {@code http2: off} is a text, and it takes an alias for the text of its name.
+ * <p>Jackson's YAML module is unsuitable. Jackson stops at the first error and quotes the value, which may be a
+ * password. It also reads YAML 1.2, where the value in {@code http2: off} is a string, and returns an alias's name
+ * instead of resolving the alias.
  */
 public final class YamlFile {
     private static final int NESTING_MAX = 20;
 
     private YamlFile() {}
 
-    /** The mapping at the top of the file. Empty if the file is empty, or if it has something else, which is a mistake. */
+    /**
+     * Parses a YAML document and returns its root mapping. Returns empty for an empty document. Records an error and
+     * returns empty if the document is malformed or is not a mapping.
+     */
     public static Optional<YamlMapping> root(
             String text, Path file, String exampleKey, ValidationErrors<SourcePosition> problems) {
         LoaderOptions options = new LoaderOptions();
@@ -56,8 +60,8 @@ public final class YamlFile {
     }
 
     /**
-     * The message of the parser. It quotes at most a character, or the name of an alias, which an unquoted secret may look
-     * like.
+     * Returns a human-readable message for a YAML syntax error. The parser quotes at most one character or an alias
+     * name. Alias names are omitted, because an unquoted secret can look like an alias.
      */
     private static String reason(MarkedYAMLException e) {
         String problem = String.valueOf(e.getProblem());
@@ -72,7 +76,7 @@ public final class YamlFile {
         }
         return problem.startsWith("found undefined alias") || "while scanning an alias".equals(e.getContext())
                 ? "a value that starts with * refers to an anchor that does not exist; put it in quotes"
-                : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // it may quote one character
+                : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // may quote one character
     }
 
     private static SourcePosition placeOf(String text, int position, Path file) {

@@ -19,8 +19,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * A mapping in a YAML file. The reader asks for each key by name and type; all other keys are unknown. Mistakes are added to
- * the problems, and a key with a mistake counts as missing.
+ * Provides typed, validated access to a YAML mapping. The caller reads each key by name and type, and keys that are
+ * never read count as unknown. Errors are collected rather than thrown, and a key with an invalid value is treated as
+ * missing.
  */
 public final class YamlMapping {
     private final Path file;
@@ -31,13 +32,13 @@ public final class YamlMapping {
 
     private record Entry(SourcePosition key, Node value) {}
 
-    /** A value as written, with its position. */
+    /** An unparsed YAML scalar, with its key and source position. */
     public record Text(String key, String value, SourcePosition place, ValidationErrors<SourcePosition> problems) {
         public void refuse(String problem) {
             problems.add(place, key + ": " + problem);
         }
 
-        /** Parses a value. If the parser returns nothing, the value is refused. */
+        /** Parses this scalar, and records a validation error if {@code parser} returns empty. */
         public <T> Optional<T> parsed(Function<String, Optional<T>> parser, String expected) {
             Optional<T> parsed = parser.apply(value);
             if (parsed.isEmpty()) {
@@ -46,7 +47,7 @@ public final class YamlMapping {
             return parsed;
         }
 
-        /** Whether the value is one of {@code words}. If not, it is refused. */
+        /** Returns whether this scalar is one of the allowed values, and records a validation error otherwise. */
         public boolean isOneOf(Collection<String> words) {
             if (!words.contains(value)) {
                 refuse(YamlValueFormatter.shown(value) + " is not known; " + YamlValueFormatter.guess(value, words)
@@ -77,12 +78,11 @@ public final class YamlMapping {
         }
     }
 
-    /** The position of the mapping. */
     public SourcePosition place() {
         return place;
     }
 
-    /** The position of a key, or of the mapping if the key is missing. */
+    /** Returns the source position of {@code key}, or of this mapping if the key is missing. */
     public SourcePosition placeOf(String key) {
         return Optional.ofNullable(entries.get(key)).map(Entry::key).orElse(place);
     }
@@ -96,7 +96,7 @@ public final class YamlMapping {
                 .map(node -> new YamlMapping(file, node, problems));
     }
 
-    /** A list of mappings. */
+    /** Reads the value of {@code key} as a list of mappings. */
     public List<YamlMapping> sections(String key) {
         return value(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
                 .flatMap(list -> list.getValue().stream())
@@ -117,7 +117,9 @@ public final class YamlMapping {
         return value(key).filter(SequenceNode.class::isInstance).isPresent();
     }
 
-    /** Refuses other keys than these, and keys without a value. Returns whether there are none of them. */
+    /**
+     * Records an error for each key that is not in {@code keys} or has no value. Returns true if all keys are valid.
+     */
     public boolean allowOnly(List<String> keys) {
         boolean isValid = true;
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
@@ -135,7 +137,9 @@ public final class YamlMapping {
         return isValid;
     }
 
-    /** A text. Numbers and the like are accepted as written. */
+    /**
+     * Reads the value of {@code key} as a non-empty string. Other scalars, such as numbers, are returned as written.
+     */
     public Optional<Text> text(String key) {
         return value(key).flatMap(node -> text(key, node)).filter(text -> !text.value.isEmpty());
     }
@@ -155,7 +159,7 @@ public final class YamlMapping {
                 .toList();
     }
 
-    /** All keys with their values as text. */
+    /** Reads all entries of this mapping as scalars, indexed by key. */
     public Map<String, Text> texts() {
         Map<String, Text> texts = new LinkedHashMap<>();
         known.addAll(entries.keySet());
@@ -164,12 +168,12 @@ public final class YamlMapping {
         return texts;
     }
 
-    /** Refuses a key whose value is valid only by itself. */
+    /** Records a validation error at {@code key}, for a value that is well-formed but conflicts with other settings. */
     public void refuse(String key, String problem) {
         problems.add(placeOf(key), key + ": " + problem);
     }
 
-    /** Refuses all other keys. Call it last. */
+    /** Records an error for each key that has not been read. Must be called after reading all known keys. */
     public void refuseOthers() {
         entries.forEach((key, entry) -> {
             if (!known.contains(key)) {
@@ -184,7 +188,7 @@ public final class YamlMapping {
         return SourcePosition.of(file, node.getStartMark());
     }
 
-    /** The value of a key; empty if it is missing or null. */
+    /** Marks {@code key} as known and returns its value, or empty if the value is missing or null. */
     private Optional<Node> value(String key) {
         known.add(key);
         return Optional.ofNullable(entries.get(key))
@@ -204,7 +208,7 @@ public final class YamlMapping {
                 .map(scalar -> new Text(key, ((ScalarNode) scalar).getValue(), placeOf(scalar), problems));
     }
 
-    /** Refuses a value of the wrong type. */
+    /** Records a type error unless the value has the expected type. Returns true if the type is correct. */
     private boolean is(boolean asExpected, String key, Node value, String expected) {
         if (!asExpected) {
             problems.add(placeOf(value), key + ": expected " + expected);

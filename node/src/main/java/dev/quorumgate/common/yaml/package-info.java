@@ -1,4 +1,4 @@
-/** Reads YAML files, and reports all their mistakes with line and column. */
+/** Reads YAML files, and reports all errors with their line and column. */
 @NullMarked
 package dev.quorumgate.common.yaml;
 

@@ -12,39 +12,54 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes pods, builds, dates and teams in a grouping key, for automatic grouping. The patterns are frozen: each
- * change fixes some jobs and breaks others, and {@code run_labels} is exact. They differ between past releases, so the
- * state machine must not use them.
+ * Recognizes pod names, build IDs, dates and teams in grouping keys, for automatic grouping. Replacing generated values
+ * with the wildcard {@code *} yields the check key, which identifies the check that a group belongs to.
+ *
+ * <p>The patterns are frozen, because any change fixes some jobs and breaks others, and {@code run_labels} gives exact
+ * control. The state machine must not use the patterns, because they differ between past releases.
  */
 public final class KeyPatterns {
     private static final String RANDOM = "[b-df-hj-np-tv-z0-9]";
 
-    /** The host name of an indexed pod has no random part. */
+    /** Matches a CronJob pod name. The random suffix is optional, because an indexed pod's host name has none. */
     private static final Pattern POD_OF_CRON_JOB =
             Pattern.compile("(.+)-([2-9]\\d{7})(?=-)(-\\d{1,4})?(-[a-z0-9]{5})?");
 
     private static final Pattern POD_OF_DEPLOYMENT =
             Pattern.compile("(.+)-(" + RANDOM + "{8,10}|[0-9a-f]{8,10})-" + RANDOM + "{5}");
 
-    /** Hosts such as db-pgsql look the same, so this needs a label that is named after pods. */
+    /**
+     * Matches any pod name with a random suffix. Applied only to labels whose name contains "pod", because hosts such
+     * as {@code db-pgsql} also match.
+     */
     private static final Pattern OTHER_POD = Pattern.compile("(.+)-" + RANDOM + "{5}");
 
-    /** Twelve decimal digits are more likely an account. */
+    /** Matches a Docker ID or UUID. Twelve decimal digits do not match, because they are more likely an account ID. */
     private static final Pattern ID =
             Pattern.compile("(?!\\d+$)[0-9a-f]{12}|[0-9a-f]{64}|\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
 
-    /** Also with a time, a name, or the run type that Airflow puts first. A host may be named like db-20240111. */
+    /**
+     * Matches a date, with an optional time and an optional name or Airflow run type as prefix. Values such as
+     * {@code db-20240111} do not match, because they may be host names.
+     */
     private static final Pattern DATE = Pattern.compile(
             "(?:(.+-)(?!\\d{8}$)|\\w+__)?20[2-9]\\d([-_]?)(0\\d|1[0-2])\\2[0-3]\\d([T_ ]\\d\\d[\\d:.+Z_-]*)?");
 
-    /** Matches name=value. Values such as weekly or arm64 are chosen names, and so is a plain job_id. */
+    /**
+     * Matches a build ID label, formatted as {@code name=value}. Values such as {@code weekly} or {@code arm64}, and a
+     * plain {@code job_id}, are fixed names and do not match.
+     */
     private static final Pattern BUILD = Pattern.compile(
             "(run|build|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|ci_job_?(id|number))="
                     + "(?!(?!run|build)[a-z]{2,}\\d{1,2}$|x86)\\D*\\d.*|pipeline=\\d+");
 
     private static final Pattern PREVIEW = Pattern.compile("(pr|mr|review|preview)[-_/\\d]");
 
-    /** Matches in name=value. Beside a star, each idle agent, old version or deleted branch would be a lasting check. */
+    /**
+     * Detects a label, formatted as {@code name=value}, that names something short-lived. Keys with such a label keep
+     * their build IDs and dates. With wildcards, every idle CI agent, old version or deleted branch would become a
+     * permanent check.
+     */
     private static final Pattern SHORT_LIVED = Pattern.compile(
             "agent|runner|worker|executor|(version|commit|sha)=|(branch|^ref)=(?!(main|master)$)|=ci-\\d{1,3}$|="
                     + PREVIEW);
@@ -58,7 +73,7 @@ public final class KeyPatterns {
 
     private KeyPatterns() {}
 
-    /** Returns the address that a group has without {@code run_labels}. */
+    /** Returns the key of the check that automatic grouping assigns a group to when {@code run_labels} is not set. */
     public static GroupingKey address(GroupingKey key) {
         List<Label> labels = null;
         boolean hasPod = false;
@@ -72,7 +87,7 @@ public final class KeyPatterns {
             if (!lasting.equals(label.value())) {
                 labels = labels == null ? new ArrayList<>(key.labels()) : labels;
                 labels.set(i, new Label(label.name(), lasting));
-                // The node is all that distinguishes the pods of a DaemonSet.
+                // DaemonSet pods keep their node label, because nothing else distinguishes them.
                 hasPod |= key.labels().size() > 2
                         && (POD_OF_CRON_JOB.matcher(label.value()).matches()
                                 || POD_OF_DEPLOYMENT.matcher(label.value()).matches());
@@ -86,7 +101,7 @@ public final class KeyPatterns {
         return rest.removeIf(label -> names.contains(label.name())) ? GroupingKey.of(rest) : key;
     }
 
-    /** Returns the value of a label, with a star for what a container platform has generated. */
+    /** Returns the label value, with any generated pod suffix, Docker ID or UUID replaced by {@code *}. */
     public static String lastingPart(Label label) {
         String value = label.value();
         boolean namesPod = label.name().contains("pod");
@@ -106,12 +121,19 @@ public final class KeyPatterns {
         return name.usePattern(ID).matches() ? "*" : value;
     }
 
-    /** Returns the build number or the scheduled time in a key, which the shards and retries of a run share; an empty text if it has none. */
+    /**
+     * Returns the build number or scheduled time in a grouping key, or an empty string if there is neither. All shards
+     * and retries of a run share this value.
+     */
     public static String runNumber(GroupingKey key) {
         StringBuilder numbers = new StringBuilder();
         for (Label label : key.labels()) {
             Matcher pod = POD_OF_CRON_JOB.matcher(label.value().length() > LENGTH_MAX ? "" : label.value());
-            numbers.append(isNumber(label) ? label.value() : pod.matches() ? pod.group(2) : "");
+            if (isNumber(label)) {
+numbers.append(label.value());
+} else if (pod.matches()) {
+numbers.append(pod.group(2));
+}
         }
         return numbers.toString();
     }
@@ -124,7 +146,7 @@ public final class KeyPatterns {
         return scope;
     }
 
-    /** Returns the value of a label, with a star for a build or a date. */
+    /** Returns the label value, with any build ID or date replaced by {@code *}. */
     private static String withoutRun(Label label) {
         if (isBuild(label)) {
             return "*";
@@ -135,7 +157,10 @@ public final class KeyPatterns {
         return date.matches() ? Objects.toString(date.group(1), "") + "*" : label.value();
     }
 
-    /** Returns the labels that builds without a star share; empty if this is no such build. */
+    /**
+     * Returns a check key's labels without the build numbers, which are the labels that all builds of a CI pipeline
+     * share. Returns empty if the key contains no build number.
+     */
     public static Optional<List<Label>> pipeline(GroupingKey address) {
         List<Label> rest = new ArrayList<>(address.labels());
         return rest.removeIf(KeyPatterns::isNumber) ? Optional.of(rest) : Optional.empty();

@@ -8,13 +8,16 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Writes an entry of the rules document. */
+/** Formats a rule as a YAML list entry for the rules document. */
 public final class RuleYamlWriter {
     private static final Pattern WITH_STAR = Pattern.compile("([\\w.-]+-)?\\*(-\\d+)?");
 
     private RuleYamlWriter() {}
 
-    /** A star in a label value matches any generated name. */
+    /**
+     * Returns a YAML rule that applies {@code settings} to groups with the given labels. A {@code *} wildcard in a
+     * label value becomes a regular expression that matches any generated name.
+     */
     public static String of(List<Label> match, String settings) {
         return match.stream()
                 .filter(label -> NameRules.LEGACY.allowsLabel(label.name()))
@@ -31,7 +34,7 @@ public final class RuleYamlWriter {
     }
 
     private static String escaped(String value) {
-        // Only ASCII, because YAML does not take all characters.
+        // Emits only ASCII, because YAML does not allow all characters.
         StringBuilder escaped = new StringBuilder();
         value.codePoints()
                 .forEach(c -> escaped.append(

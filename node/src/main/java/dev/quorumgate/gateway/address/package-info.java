@@ -1,4 +1,7 @@
-/** The addresses of checks: which parts of a grouping key are generated, and how a rule matches the rest. */
+/**
+ * Derives check keys, which identify a job's checks, by masking the generated values in grouping keys. Also formats
+ * rules that match a check key.
+ */
 @NullMarked
 package dev.quorumgate.gateway.address;
 

@@ -3,9 +3,9 @@ package dev.quorumgate.gateway.audit;
 import java.util.List;
 
 /**
- * The origin of an action.
+ * The user and client that performed an audited action.
  *
- * @param source address of the client
+ * @param source the client's network address
  */
 public record Actor(String user, String source) {
     public static Actor of(List<String> userNames, String source) {

@@ -4,7 +4,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Writes one line for each action, on the node that carries it out. {@code docs/security.md} lists the fields. */
+/**
+ * Writes one audit log line per action, on the node that executes the action. {@code docs/security.md} lists the
+ * fields.
+ */
 public final class AuditLog {
     static final String BEGUN = "begun";
     public static final String DONE = "done";
@@ -15,10 +18,14 @@ public final class AuditLog {
 
     private AuditLog() {}
 
-    /** The name of an action, and its object. */
+    /** An audited action: its name, such as {@code delete}, and a description of its target. */
     public record Action(String name, String detail) {}
 
-    /** Writes a line, with the number of groups, series, rules or members. */
+    /**
+     * Writes one audit log line.
+     *
+     * @param count the number of affected groups, series, rules or members
+     */
     public static void write(Actor actor, Action action, String result, long count) {
         logger.atLevel(action.name.equals("wipe") || !result.equals(DONE) ? Level.WARN : Level.INFO)
                 .addKeyValue("action", action.name)

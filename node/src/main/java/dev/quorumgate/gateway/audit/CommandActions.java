@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Describes commands for the audit log. The result is empty for a command that is not logged. */
+/** Maps each command to its audit log action, or to empty if the command is not audited. */
 enum CommandActions implements Command.Cases<Optional<Action>> {
     INSTANCE;
 

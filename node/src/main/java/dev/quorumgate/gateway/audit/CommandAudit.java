@@ -9,10 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Writes the audit lines of one command. Each step may be the last one that this node sees. So each part of a command with keys gets a line,
- * and so does the beginning of any other command in steps. Pushes are not logged. Each method returns the same outcome, once it is logged.
+ * Writes the audit log lines for one command. Pushes are not audited.
  *
- * @param writer runs the logger, which may block
+ * <p>A large command runs in several steps, and any step may be the last that this node observes. A command that lists
+ * grouping keys is therefore logged after each step. Any other multi-step command is logged when it starts and when it
+ * completes. Each method returns a future that completes with the unchanged outcome after logging.
+ *
+ * @param writer the executor for log calls, which may block
  */
 public record CommandAudit(Actor actor, Command command, Executor writer) {
     public CompletableFuture<Outcome> firstStep(Command step, CompletableFuture<Outcome> outcome) {

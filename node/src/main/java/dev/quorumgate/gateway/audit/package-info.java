@@ -1,4 +1,4 @@
-/** Logs deletions, backups and changes to the cluster, with the user and address of each. */
+/** The audit log, which records deletions, backups and cluster changes with the requesting user and client address. */
 @NullMarked
 package dev.quorumgate.gateway.audit;
 

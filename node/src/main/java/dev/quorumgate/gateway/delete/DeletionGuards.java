@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Refuses deletions that a client may not make, or probably does not mean. Each method throws {@link RequestException}. */
+/** Rejects deletions that are unauthorized or probably unintended. A failed check throws {@link RequestException}. */
 final class DeletionGuards {
     private final boolean adminApi;
 
@@ -23,7 +23,10 @@ final class DeletionGuards {
         this.adminApi = adminApi;
     }
 
-    /** Returns the part of a view that the client may delete and restore. */
+    /**
+     * Returns the state view filtered to the groups that the client may delete and restore. Rejects a client that has
+     * no delete permission.
+     */
     static StateView deletable(Client client, StateView view, String action) {
         Permissions permissions = client.permissions(view);
         refuseAndAudit(
@@ -34,7 +37,10 @@ final class DeletionGuards {
         return view.permitted(permissions, Permission.DELETE);
     }
 
-    /** No command reaches the log without the right, so the denial is audited here. */
+    /**
+     * Writes an audit log line and rejects the request if {@code denial} is present. The denial is audited here because
+     * an unauthorized request never reaches the Raft log.
+     */
     static void refuseAndAudit(Client client, Optional<String> denial, String action, String detail) {
         if (denial.isPresent()) {
             AuditLog.write(client.actor(), new AuditLog.Action(action, detail), AuditLog.DENIED, 0);
@@ -42,7 +48,10 @@ final class DeletionGuards {
         AccessControl.refuse(denial);
     }
 
-    /** Refuses to delete everything by mistake. */
+    /**
+     * Rejects a selector that matches groups of any job unless the client set {@code all=true}, to prevent deleting
+     * everything by accident.
+     */
     static void requireNarrow(GroupDeletion request) {
         if (selectsAnyJob(request) && !request.meansAnyJob()) {
             throw RequestException.invalid(
@@ -52,7 +61,10 @@ final class DeletionGuards {
         }
     }
 
-    /** Checks what a dry run does not need: the flag for groups of any job, and the count for words. */
+    /**
+     * Runs the deletion checks that a dry run skips. A selector for any job requires an operator or
+     * {@code --web.enable-admin-api}, and a text search requires an expected count.
+     */
     void requireConfirmed(Client client, GroupDeletion request) {
         if (selectsAnyJob(request) && !mayDeleteAll(client)) {
             throw new RequestException(
@@ -76,7 +88,10 @@ final class DeletionGuards {
         }
     }
 
-    /** A count that is wrong or 0 deletes nothing and leaves no trace. So its answer must not depend on groups that the client may not scrape. */
+    /**
+     * Prevents {@code expected_count} from revealing groups that the client may delete but not scrape. A wrong or zero
+     * count deletes nothing and is not audited, so both get the same error, which omits the actual count.
+     */
     static void requireSight(Client client, StateView deletable, GroupDeletion request) {
         OptionalLong expected = request.expectedCount();
         if (expected.isEmpty() || !hidesAny(client.permissions(deletable), deletable)) {

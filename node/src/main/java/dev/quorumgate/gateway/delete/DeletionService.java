@@ -31,11 +31,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Deletes and restores groups and series, and retires jobs, for every protocol. It checks the rights and the {@link DeletionGuards}, finds what a request
- * selects, and has the {@link CommandAppender} carry out the command.
+ * Deletes and restores groups and series, and retires jobs, for every protocol. Each operation checks permissions and
+ * the {@link DeletionGuards}, resolves what the request selects, and submits a command to the {@link CommandAppender}.
  *
- * <p>The caller supplies a current view, so each port keeps its own limits on reads. No future refers to that view. A method refuses a request
- * with {@link RequestException}, which it throws or puts in its future. Thread-safe.
+ * <p>The caller supplies a current state view, so that each port applies its own read limits. Returned futures do not
+ * retain the view. A request is rejected with a {@link RequestException}, which is either thrown or fails the future.
+ * Thread-safe.
  */
 public final class DeletionService {
     private static final String DELETE_SERIES = "delete-series";
@@ -46,16 +47,18 @@ public final class DeletionService {
     private final LongSupplier trashBytesMax;
 
     /**
-     * The groups that a deletion would remove, as far as the client may see them.
+     * The result of a dry run: the groups that would be deleted, limited to those that the client may scrape.
      *
-     * @param isPartial whether the client may delete groups that it may not scrape
+     * @param isPartial true if the client may delete groups that it may not scrape
      */
     public record Preview(List<Group> groups, boolean isPartial) {}
 
     /**
-     * @param rules what restored groups are checked against
-     * @param adminApi whether clients other than operators may delete all groups by a search
-     * @param trashBytesMax the room that the trash would have now if this node were the leader
+     * Creates the service.
+     *
+     * @param rules the push settings used to validate restored groups
+     * @param adminApi true if clients other than operators may delete all groups through a search
+     * @param trashBytesMax supplies the trash capacity that would apply if this node were the leader
      */
     public DeletionService(CommandAppender appender, PushRules rules, boolean adminApi, LongSupplier trashBytesMax) {
         this.appender = appender;
@@ -64,12 +67,15 @@ public final class DeletionService {
         this.trashBytesMax = trashBytesMax;
     }
 
-    /** The room that the trash would have now if this node were the leader. */
+    /** Returns the trash capacity that would currently apply if this node were the leader. */
     public long trashBytesMax() {
         return trashBytesMax.getAsLong();
     }
 
-    /** Deletes the group that a key means: the first of its {@linkplain GroupingKey#readings readings} that exists. */
+    /**
+     * Deletes one group. Because an empty label value can mean an absent label, tries each
+     * {@linkplain GroupingKey#readings variant} of the key until a group is found.
+     */
     public CompletableFuture<Outcome.Accepted> deleteGroup(Client client, GroupingKey key) {
         return deleteFirst(client, key.readings().iterator());
     }
@@ -85,7 +91,10 @@ public final class DeletionService {
         return delete(client, new Command.Wipe());
     }
 
-    /** Runs the checks that need no view. A caller can use it to refuse a request before it waits for a majority. */
+    /**
+     * Runs the deletion checks that need no state view, so that a caller can reject a request before waiting for a
+     * quorum.
+     */
     public void check(Client client, GroupDeletion request, boolean isDryRun) {
         DeletionGuards.requireNarrow(request);
         if (!isDryRun) {
@@ -144,9 +153,10 @@ public final class DeletionService {
     }
 
     /**
-     * Moves all that is known about a job or a check to the trash. The leader refuses that while a member cannot read the command.
+     * Moves all stored data of a job or check to the trash. The leader rejects the command until every member supports
+     * it.
      *
-     * @param laterView reads the view afterwards, because only the trash knows the id of the deletion
+     * @param laterView reads the state view after the deletion, because the deletion ID is recorded only in the trash
      */
     public CompletableFuture<Retirement.Done> retire(
             Client client, StateView view, Retirement request, Supplier<CompletableFuture<StateView>> laterView) {
@@ -161,7 +171,7 @@ public final class DeletionService {
                     client.request().query());
         }
         if (request.expectedCount()
-                .isPresent()) { // a wrong count leaves no trace, so it must reveal no more than a dry run
+                .isPresent()) { // a wrong count is not audited, so it must reveal no more than a dry run
             previewRetirement(client, view, request);
         }
         if (keys.isEmpty()) {
@@ -181,7 +191,10 @@ public final class DeletionService {
                                 client.executor()));
     }
 
-    /** Counts the groups with an earlier version in the trash, which has room for only one version of each. */
+    /**
+     * Counts the groups whose deletion would evict an earlier version from the trash, which keeps only one version per
+     * group.
+     */
     public static long displacedBy(List<Group> groups, StateView view) {
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
         return groups.stream()
@@ -192,7 +205,9 @@ public final class DeletionService {
                 .count();
     }
 
-    /** Returns the id of the first deletion after a sequence number that has moved one of these groups to the trash. */
+    /**
+     * Returns the ID of the first deletion after {@code seenSequence} that moved any of the given groups to the trash.
+     */
     public static OptionalLong deletionOf(List<GroupingKey> keys, StateView view, long seenSequence) {
         return keys.stream()
                 .flatMap(key -> Stream.ofNullable(view.history().trash().byKey().get(key)))
@@ -210,7 +225,7 @@ public final class DeletionService {
         return findSeries(deletable, query, expectedCount);
     }
 
-    /** Estimates for how many of these series the trash has no room. */
+    /** Estimates how many of the matched series would not fit in the trash if they were deleted. */
     public long notRestorable(SeriesQuery.Found found) {
         long excess = found.bytes() - trashBytesMax.getAsLong();
         return excess > 0 ? (long) Math.ceil((double) found.count() * excess / found.bytes()) : 0;
@@ -222,7 +237,7 @@ public final class DeletionService {
         StateView deletable = DeletionGuards.deletable(client, view, DELETE_SERIES);
         DeletionGuards.refuseAndAudit(
                 client, permissions.denial(Permission.DELETE, query.key()), DELETE_SERIES, query.toString());
-        if (expectedCount.isPresent()) { // a wrong count would reveal series, and leave no trace
+        if (expectedCount.isPresent()) { // a wrong count would reveal series without being audited
             AccessControl.refuse(permissions.denial(Permission.SCRAPE, query.key()));
         }
         SeriesQuery.Found found = findSeries(deletable, query, expectedCount);
@@ -247,7 +262,7 @@ public final class DeletionService {
         }
     }
 
-    /** Lists the groups and series that can be restored from the trash of a view. */
+    /** Returns the restorable groups and series in the trash that match the query. */
     public static TrashQuery.Found findInTrash(StateView view, TrashQuery query) {
         try {
             return query.find(view, Instant.now());

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A request to delete the groups that a search finds.
+ * A request to delete the groups that match a search.
  *
- * @param expectedCount nothing is deleted if another number of groups matches
- * @param meansAnyJob whether the client has confirmed matchers that select groups of any job
+ * @param expectedCount if present, the number of groups that must match for anything to be deleted
+ * @param meansAnyJob true if the client has confirmed that the matchers may select groups of any job
  */
 public record GroupDeletion(SearchQuery search, OptionalLong expectedCount, boolean meansAnyJob) {
     public static final String EXPECTED_COUNT = "expected_count";
@@ -25,7 +25,10 @@ public record GroupDeletion(SearchQuery search, OptionalLong expectedCount, bool
         return !search.words().isEmpty();
     }
 
-    /** Matchers alone get as many steps as the state machine will give them. */
+    /**
+     * Returns the groups that match the search. A search with only label matchers gets the same work limit as in the
+     * state machine.
+     */
     List<Group> find(StateView view) {
         try {
             return hasWords()
@@ -36,7 +39,10 @@ public record GroupDeletion(SearchQuery search, OptionalLong expectedCount, bool
         }
     }
 
-    /** For a search with words, the log gets the keys, so that the meaning of words does not become a part of its format. */
+    /**
+     * Builds the delete command. A text search is replicated as the list of matching keys, so that text search
+     * semantics do not become part of the Raft log format.
+     */
     Command command(StateView view, List<Group> found) {
         return hasWords()
                 ? new Command.DeleteGroups(found.stream().map(Group::key).toList())

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds the keys of a retirement in a view. Errors and warnings reveal only what the client may scrape. */
+/**
+ * Finds the grouping keys that a request to retire a job or check selects. Errors and warnings reveal only groups that
+ * the client may scrape.
+ */
 final class RetiredKeys {
     private final Retirement request;
     private final StateView view;
@@ -36,14 +39,14 @@ final class RetiredKeys {
         return new JobEvaluator(view.permitted(reader, Permission.SCRAPE), reader, Instant.now());
     }
 
-    /** Returns those that the client may delete and scrape. */
+    /** Returns the selected grouping keys that the client may both delete and scrape. */
     List<GroupingKey> visible() {
         return seen.stream()
                 .filter(key -> permissions.may(Permission.DELETE, key))
                 .toList();
     }
 
-    /** Returns those that the client may delete. */
+    /** Returns the selected grouping keys that the client may delete, including keys that it may not scrape. */
     List<GroupingKey> deletable() {
         Set<GroupingKey> keys = new TreeSet<>(seen);
         if (!permissions.mayAll(Permission.SCRAPE)) {
@@ -55,7 +58,10 @@ final class RetiredKeys {
                 .toList();
     }
 
-    /** Returns why some of the groups have to stay; empty if none has to. */
+    /**
+     * Returns the permission error for the first selected group that the client may scrape but not delete, or empty if
+     * there is no such group.
+     */
     Optional<String> denial() {
         return seen.stream()
                 .flatMap(key -> permissions.denial(Permission.DELETE, key).stream())

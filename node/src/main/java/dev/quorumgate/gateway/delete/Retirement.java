@@ -17,10 +17,10 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * A request to retire a job, or one of its checks.
+ * A request to retire a job or one of its checks.
  *
- * @param check the address, in which the job may be left out
- * @param expectedCount nothing is retired if a dry run would find another number of groups
+ * @param check the check ID, which may omit the job label, or empty to retire the whole job
+ * @param expectedCount if present, the number of groups that a dry run must find for anything to be retired
  */
 public record Retirement(String job, Optional<String> check, OptionalLong expectedCount) {
     public static final String JOB = "job";
@@ -28,16 +28,18 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
     private static final int NAMED_MAX = 10;
 
     /**
-     * The groups that would be retired, stored or not, as far as the client may see them.
+     * The result of a dry run: the groups that would be retired, including groups that are no longer stored. Lists only
+     * groups that the client may scrape.
      *
-     * @param isPartial whether the client may delete groups that it may not scrape
+     * @param isPartial true if the client may delete groups that it may not scrape
      */
     public record Preview(List<GroupingKey> keys, boolean isPartial, List<String> warnings) {}
 
     /**
-     * The result of a retirement.
+     * The result of retiring a job or check.
      *
-     * @param deletion the id for an undo; empty if the trash has nothing of it, or could not be read
+     * @param deletion the deletion ID for undoing the retirement, or empty if the trash holds none of the groups or
+     *     could not be read
      */
     public record Done(long groups, int notRestorable, OptionalLong deletion, List<String> warnings) {}
 
@@ -47,7 +49,11 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
         }
     }
 
-    /** An id is no selector if it was cut, or has unusual names. So the ids of the job are tried first. */
+    /**
+     * Resolves the requested check ID to the check's labels, or returns empty when retiring the whole job. The job's
+     * existing check IDs are tried first, because an ID that is truncated or has unusual label names does not work as a
+     * selector.
+     */
     Optional<GroupingKey> address(JobEvaluator judge) {
         return check.map(id -> {
             List<GroupingKey> same = addresses(judge).stream()
@@ -80,7 +86,7 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
         return RequestException.invalid(CHECK, "expected a check ID, such as {instance=\"db-1\"}; " + why);
     }
 
-    /** Says why there is no key to retire. */
+    /** Returns the error that explains why the request matches nothing to retire. */
     RequestException notFound(JobEvaluator judge) {
         List<GroupingKey> known = addresses(judge);
         Optional<GroupingKey> address = address(judge);
@@ -111,7 +117,10 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
                 .toList();
     }
 
-    /** Returns whether a rule that names the job is left without a group. */
+    /**
+     * Returns whether a rule would still expect the job to run after the retirement, although no remaining group
+     * matches the rule.
+     */
     boolean staysExpected(Rules rules, List<GroupingKey> retired, List<GroupingKey> remaining) {
         return rules.positionsExpecting(job).stream()
                 .map(position -> rules.list().get(position).selector())

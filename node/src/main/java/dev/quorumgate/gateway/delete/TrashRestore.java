@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The result of restoring what a {@link TrashQuery} has found.
+ * The result of restoring the groups and series that a {@link TrashQuery} matched.
  *
- * @param pushedAgain number of groups that were left out, because newer pushes have replaced all of them
- * @param seriesSkipped number of series in the deletions that were refused, and stay in the trash
- * @param seriesReason why the first of these deletions was refused; empty if there is none
- * @param seriesPushedAgain number of series that were not restored, because a newer push has replaced their metric
- * @param warning see {@link RestoreSpikeCheck#warning}
+ * @param pushedAgain the number of groups that were skipped because newer pushes have completely replaced them
+ * @param seriesSkipped the number of series that stay in the trash because restoring them was rejected
+ * @param seriesReason the reason for the first rejected series restore, or an empty string if none was rejected
+ * @param seriesPushedAgain the number of series that were skipped because a newer push has replaced their metric
+ * @param warning the warning from {@link RestoreSpikeCheck#warning} about totals that jump, or an empty string
  */
 public record TrashRestore(
         Outcome.Restored groups,
@@ -27,9 +27,10 @@ public record TrashRestore(
         long seriesPushedAgain,
         String warning) {
     /**
-     * Restores the groups first, because series need their group. Deletions of series are undone from the latest to the earliest.
+     * Restores the matched groups and then the matched series, because a series needs its group. Series deletions are
+     * undone from newest to oldest.
      *
-     * @param append carries out a command with all its steps
+     * @param append executes a command to completion, including all its steps
      */
     static CompletableFuture<TrashRestore> run(
             TrashQuery.Found found, PushRules rules, Function<Command, CompletableFuture<Outcome>> append) {

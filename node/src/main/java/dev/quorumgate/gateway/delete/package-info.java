@@ -1,4 +1,7 @@
-/** Deletions and restores, for every protocol. Start at {@link dev.quorumgate.gateway.delete.DeletionService}. */
+/**
+ * Deletes and restores groups and series, for every protocol. Start at
+ * {@link dev.quorumgate.gateway.delete.DeletionService}.
+ */
 @NullMarked
 package dev.quorumgate.gateway.delete;
 
