@@ -4,7 +4,7 @@ import dev.quorumgate.metrics.format.BodyTooLargeException;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 
-/** What a compressed body holds, up to a limit. One thread. */
+/** A growable, size-limited buffer for a decompressed request body. Not thread-safe. */
 final class DecodedBytes {
     private static final int FIRST_CAPACITY = 4096;
 
@@ -13,13 +13,18 @@ final class DecodedBytes {
     private byte[] bytes = {};
     private int length;
 
-    /** @param memory is called before more memory is allocated, with the number of bytes, and may throw */
+    /**
+     * Creates an empty buffer.
+     *
+     * @param memory called with the number of additional bytes before the buffer grows; may throw to reject the
+     *     allocation
+     */
     DecodedBytes(int bytesMax, IntConsumer memory) {
         this.bytesMax = bytesMax;
         this.memory = memory;
     }
 
-    /** The array; only the first {@link #length} bytes count. */
+    /** Returns the backing array. Only the first {@link #length} bytes are valid. */
     byte[] array() {
         return bytes;
     }

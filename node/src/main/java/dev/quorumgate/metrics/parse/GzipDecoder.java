@@ -10,10 +10,11 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * Decompresses gzip: one or more members, each with its checksum. The JDK's {@code GZIPInputStream} calls itself for each empty member, so
- * that a small body can overflow the stack, and ignores damaged data behind the first member.
+ * Decompresses a body of one or more gzip members (RFC 1952), and verifies their checksums. The JDK's
+ * {@code GZIPInputStream} is unsuitable: it recurses for each empty member, so a small body can overflow the stack, and
+ * it ignores corrupt data after the first member.
  *
- * <p>Source: RFC 1952. The first lines of errors are those of Go's {@code compress/gzip}, which the Pushgateway returns.
+ * <p>The first line of each error message matches Go's {@code compress/gzip}, which the Pushgateway uses.
  */
 final class GzipDecoder {
     private static final int MAGIC_AND_METHOD = 0x08_8B1F;
@@ -34,7 +35,7 @@ final class GzipDecoder {
         this.out = out;
     }
 
-    /** @param in has an array */
+    /** Decompresses all gzip members in {@code in}, which must be array-backed, into {@code out}. */
     static void decode(ByteBuffer in, DecodedBytes out) throws MalformedPushException, BodyTooLargeException {
         if (!in.hasRemaining()) {
             throw new MalformedPushException("EOF", "Content-Encoding is gzip, but the body is empty");
@@ -81,7 +82,7 @@ final class GzipDecoder {
         }
     }
 
-    /** The position behind so many bytes more. */
+    /** Checks that the input has at least {@code bytes} bytes left, and returns the position after them. */
     private int requireRemaining(int bytes) {
         if (bytes > in.remaining()) {
             throw new BufferUnderflowException();
@@ -91,7 +92,7 @@ final class GzipDecoder {
 
     private void skipText() {
         while (in.get() != 0) {
-            // A file name or a comment, which has no meaning here.
+            // The file name and the comment are not needed.
         }
     }
 

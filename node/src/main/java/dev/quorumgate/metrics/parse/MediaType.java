@@ -6,14 +6,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A media type, parsed from a {@code Content-Type} header. Type and parameter names are in lower case.
+ * A media type parsed from a {@code Content-Type} header (RFC 9110, section 8.3.1). Type and parameter names are
+ * lowercase.
  *
- * <p>Source: RFC 9110, 8.3.1, read as strictly as Go's {@code mime.ParseMediaType}: one mistake and it is none.
+ * <p>As in Go's {@code mime.ParseMediaType}, any syntax error invalidates the whole header.
  */
 record MediaType(String name, Map<String, String> parameters) {
     private static final String SEPARATORS = "()<>@,;:\\\"/[]?=";
 
-    /** The media type of a header's value; empty if it is malformed. */
+    /** Parses a {@code Content-Type} value, or returns empty if the value is malformed. */
     static Optional<MediaType> parse(String header) {
         return new Parser(header).parse();
     }
@@ -58,7 +59,10 @@ record MediaType(String name, Map<String, String> parameters) {
             return readToken();
         }
 
-        /** Reads one parameter; false if it is malformed, or contradicts an earlier one. */
+        /**
+         * Reads a parameter into the map. Returns false if the parameter is malformed, or is repeated with a different
+         * value.
+         */
         private boolean readParameter(Map<String, String> parameters) {
             int start = position;
             if (!readToken()) {
@@ -91,7 +95,7 @@ record MediaType(String name, Map<String, String> parameters) {
                     skip();
                     return Optional.of(value.toString());
                 }
-                // Before anything else a backslash is itself: browsers send paths of files like that.
+                // A backslash escapes only separators, because browsers send file paths with unescaped backslashes.
                 boolean escape = at('\\') && position + 1 < header.length() && isSeparator(position + 1);
                 position += escape ? 1 : 0;
                 value.append(header.charAt(position));

@@ -21,9 +21,11 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 /**
- * The body of a push: first decompressed, then parsed. The {@code PushService} hands its families to {@code PushCommands}.
+ * The decompressed body of a push, which detects its format and parses itself into metric families. {@code PushService}
+ * passes the families to {@code PushCommands}.
  *
- * <p>As in the Pushgateway, no content type is refused: curl calls its text a form, and some clients name no type.
+ * <p>As in the Pushgateway, every content type is accepted, because curl labels text as form data and some clients send
+ * no type.
  */
 public final class PushBody {
     private static final String PROTOBUF = "application/vnd.google.protobuf";
@@ -38,20 +40,21 @@ public final class PushBody {
         this.isOfUnknownEncoding = isOfUnknownEncoding;
     }
 
-    /** A body that is not compressed. */
+    /** Wraps an uncompressed body. */
     public static PushBody of(byte[] bytes) {
         return new PushBody(bytes, bytes.length, false);
     }
 
     /**
-     * Decompresses a body.
+     * Decompresses a request body according to its {@code Content-Encoding}.
      *
-     * @param length how many bytes of the array are the body
-     * @param contentEncoding value of the header, empty if there is none; what is neither gzip nor snappy is taken as it is
-     * @param bytesMax how large the body may be, before and after
-     * @param memory is called before memory is used for the result, with the number of bytes, and may throw
+     * @param length the number of valid bytes in {@code body}
+     * @param contentEncoding the header value, or empty if absent; anything but gzip and snappy is treated as
+     *     uncompressed
+     * @param bytesMax the maximum body size, both before and after decompression
+     * @param memory called with a byte count before that memory is used for the result; may throw to reject the push
      * @throws MalformedPushException if the body cannot be decompressed
-     * @throws BodyTooLargeException if it is too large
+     * @throws BodyTooLargeException if the body exceeds {@code bytesMax}
      */
     public static PushBody decode(byte[] body, int length, String contentEncoding, int bytesMax, IntConsumer memory)
             throws MalformedPushException, BodyTooLargeException {
@@ -71,27 +74,28 @@ public final class PushBody {
         return new PushBody(decoded.array(), decoded.length(), false);
     }
 
-    /** The decompressed body. */
+    /** Returns a stream over the decompressed body. */
     public InputStream stream() {
         return new ByteArrayInputStream(bytes, 0, length);
     }
 
-    /** The size of the decompressed body. */
+    /** Returns the decompressed size in bytes. */
     public int length() {
         return length;
     }
 
     /**
-     * Parses the metric families of the body: as protobuf if the type has all parameters for that, and otherwise as text. Text whose last
-     * line is {@code # EOF} is OpenMetrics, unless it breaks the rules of that: the Pushgateway parses it as text 0.0.4.
+     * Parses the body into metric families. The body is protobuf if the content type says so with all required
+     * parameters, and text otherwise. Text that ends in {@code # EOF} is parsed as OpenMetrics. Invalid OpenMetrics
+     * falls back to text format 0.0.4, which is how the Pushgateway parses it.
      *
-     * @param contentType value of the header, empty if there is none
-     * @param memory is called before memory is used for the result, with the number of bytes, and may throw
-     * @throws MalformedPushException at the first mistake
+     * @param contentType the {@code Content-Type} value, or empty if absent
+     * @param memory called with a byte count before that memory is used for the result; may throw to reject the push
+     * @throws MalformedPushException at the first error
      */
     public List<PushedFamily> parse(String contentType, NameRules rules, LongConsumer memory)
             throws MalformedPushException {
-        // The parameters of the usual type decide nothing.
+        // Fast path: the parameters of text types do not affect parsing.
         Optional<MediaType> type = contentType.startsWith("text/") ? Optional.empty() : MediaType.parse(contentType);
         try {
             return parse(type, rules, ParserMemory.forBody(length, memory));
@@ -103,7 +107,7 @@ public final class PushBody {
         }
     }
 
-    /** The same without a limit on memory. */
+    /** Parses the body into metric families without a memory limit. */
     public List<PushedFamily> parse(String contentType, NameRules rules) throws MalformedPushException {
         return parse(contentType, rules, bytes -> {});
     }
@@ -128,7 +132,7 @@ public final class PushBody {
         }
     }
 
-    /** UTF-16 is converted to a copy, which may be half as large again as the body. */
+    /** Returns the body as UTF-8. A UTF-16 body is converted to a copy, which may be up to 50% larger. */
     private UnicodeText text() throws MalformedPushException {
         try {
             return UnicodeText.of(bytes, length).withLineFeeds();

@@ -10,11 +10,11 @@ import java.util.zip.CRC32C;
 import org.xerial.snappy.Snappy;
 
 /**
- * Decompresses the snappy framing format. The library decompresses single blocks; its own stream accepts blocks of any size, where the format
- * allows 64 KiB, and turns one frame into hundreds of megabytes before they can be counted.
+ * Decompresses the Snappy framing format ({@code framing_format.txt}). The Snappy library is used only for single
+ * blocks: its stream class ignores the format's 64 KiB block limit, so one frame could expand to hundreds of megabytes
+ * before its size is checked.
  *
- * <p>Source: snappy's {@code framing_format.txt}. The first lines of errors are those of Go's {@code snappy.Reader}, which the Pushgateway
- * returns.
+ * <p>The first line of each error message matches Go's {@code snappy.Reader}, which the Pushgateway uses.
  */
 final class SnappyDecoder {
     private static final int COMPRESSED = 0x00;
@@ -23,13 +23,15 @@ final class SnappyDecoder {
     private static final int STREAM_IDENTIFIER = 0xFF;
     private static final byte[] IDENTIFIER = {'s', 'N', 'a', 'P', 'p', 'Y'};
 
-    /** Added to checksums, so that those of data with checksums in it are no worse. */
+    /**
+     * The constant with which the format masks CRCs, because a plain CRC is weak over data that itself contains CRCs.
+     */
     private static final int CHECKSUM_MASK = 0xA282EAD8;
 
     private static final int CHECKSUM_SIZE = 4;
     private static final int BLOCK_SIZE_MAX = 65536;
 
-    /** The size of a block of that size that does not compress at all. */
+    /** The size of a chunk that holds a maximum-size, incompressible block. */
     private static final int CHUNK_SIZE_MAX = CHECKSUM_SIZE + 76490;
 
     private static final String FRAMED =
@@ -44,7 +46,7 @@ final class SnappyDecoder {
         this.out = out;
     }
 
-    /** @param in has an array */
+    /** Decompresses all chunks in {@code in}, which must be array-backed, into {@code out}. */
     static void decode(ByteBuffer in, DecodedBytes out) throws MalformedPushException, BodyTooLargeException {
         try {
             new SnappyDecoder(in, out).decode();
@@ -101,7 +103,7 @@ final class SnappyDecoder {
         }
     }
 
-    /** Uncompresses so many bytes into the block, and returns the size of the result. */
+    /** Decompresses {@code size} input bytes into {@code block}, and returns the decompressed size. */
     private int uncompress(int size) throws IOException, MalformedPushException {
         int from = in.arrayOffset() + in.position();
         int uncompressed = size <= 0 ? -1 : Snappy.uncompressedLength(in.array(), from, size);

@@ -1,5 +1,5 @@
 /**
- * Decompresses the body of a push and selects its parser. Each push format has a package below this one, and a case in
+ * Decompresses a push body and selects its parser. Each push format has a subpackage, and a case in
  * {@link dev.quorumgate.metrics.parse.PushBody}.
  */
 @NullMarked

@@ -12,12 +12,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Reads the exemplar at the end of a sample line: labels, value, perhaps a timestamp.
- *
- * <p>Source: OpenMetrics 1.0, "Exemplars".
+ * Parses the exemplar at the end of a sample line: labels, a value and an optional timestamp. See OpenMetrics 1.0,
+ * "Exemplars".
  */
 final class ExemplarReader {
-    /** Characters that names and values of its labels may have together. */
+    /** The maximum combined length of an exemplar's label names and values, in code points. */
     private static final int LABELS_LENGTH_MAX = 128;
 
     private final TextScanner scanner;
@@ -28,7 +27,7 @@ final class ExemplarReader {
         this.strings = strings;
     }
 
-    /** Reads from the hash sign up to the line feed, or what should be one. */
+    /** Reads an exemplar, starting at its {@code #}. The caller must check that the line ends afterwards. */
     Exemplar read() throws MalformedPushException {
         scanner.skip();
         scanner.skipBlanks();

@@ -8,9 +8,8 @@ import dev.quorumgate.metrics.parse.text.Token;
 import java.util.Optional;
 
 /**
- * Reads lines of OpenMetrics that begin with {@code #}: TYPE, HELP and UNIT of a family. There are no comments.
- *
- * <p>Source: OpenMetrics 1.0, "ABNF" and "MetricFamily".
+ * Parses the TYPE, HELP and UNIT lines of OpenMetrics. Other lines that start with {@code #} are errors, because the
+ * format has no comments. See OpenMetrics 1.0, "ABNF" and "MetricFamily".
  */
 final class OpenMetricsDescriptor {
     private final TextScanner scanner;
@@ -23,7 +22,7 @@ final class OpenMetricsDescriptor {
         this.families = families;
     }
 
-    /** Reads a line up to its line feed. */
+    /** Reads a TYPE, HELP or UNIT line, and applies it to the family that it names. */
     void read() throws MalformedPushException {
         scanner.skip();
         scanner.skipBlanks();

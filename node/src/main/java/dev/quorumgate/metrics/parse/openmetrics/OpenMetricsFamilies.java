@@ -12,13 +12,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The families of an OpenMetrics body while it is parsed. The lines of a family are together, so that only one family is open at a time.
+ * Collects the metric families of an OpenMetrics body during parsing. A family's lines must be contiguous, so only one
+ * family is open at a time.
  */
 final class OpenMetricsFamilies implements SampleFamilies<OpenMetricsFamily> {
     private final TextScanner where;
     private final List<PushedFamily> closed = new ArrayList<>();
 
-    /** Names of families, as they are written and as they are kept. */
+    /** The family names seen so far, both as written and as stored (with {@code _total}, for example). */
     private final Set<String> taken = new HashSet<>();
 
     private @Nullable OpenMetricsFamily current;
@@ -29,13 +30,13 @@ final class OpenMetricsFamilies implements SampleFamilies<OpenMetricsFamily> {
 
     @Override
     public OpenMetricsFamily of(String sampleName) throws MalformedPushException {
-        // A sample with the name of the family, but without a required suffix, has an error of its own.
+        // A sample that only lacks its required suffix stays in this family, which reports a specific error.
         boolean belongs =
                 current != null && (current.owns(sampleName) || current.name().equals(sampleName));
         return current != null && belongs ? current : open(sampleName);
     }
 
-    /** The family that TYPE, HELP and UNIT lines of this name describe. */
+    /** Returns the family that a TYPE, HELP or UNIT line names, and starts a new family if the name has changed. */
     OpenMetricsFamily described(String name) throws MalformedPushException {
         if (current == null || !current.name().equals(name)) {
             return open(name);
@@ -71,7 +72,7 @@ final class OpenMetricsFamilies implements SampleFamilies<OpenMetricsFamily> {
         }
     }
 
-    /** The families that have samples, in the order in which they appeared. */
+    /** Returns the families that have samples, in input order. */
     List<PushedFamily> close() throws MalformedPushException {
         closeCurrent();
         return closed;

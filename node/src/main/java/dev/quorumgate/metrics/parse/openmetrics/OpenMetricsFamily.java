@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A family in OpenMetrics while its lines are parsed. */
+/** Collects and validates the metadata and samples of one OpenMetrics family during parsing. */
 final class OpenMetricsFamily implements SampleFamily {
     private final String name;
     private final TextScanner where;
@@ -34,8 +34,9 @@ final class OpenMetricsFamily implements SampleFamily {
     private @Nullable FamilySamples samples;
 
     /**
-     * The samples {@code _gcount} and {@code _gsum} of a gauge histogram, by their names. Only OpenMetrics has these names for a count and
-     * a sum. They are also stored as gauges, so that queries find them after a scrape in any format, as with the Pushgateway.
+     * A gauge histogram's {@code _gcount} and {@code _gsum} samples, by name. Only OpenMetrics uses these suffixes, so
+     * the samples are also stored as gauges. As with the Pushgateway, queries then find them after a scrape in any
+     * format.
      */
     private final Map<String, PlainSamples> gauges = new TreeMap<>();
 
@@ -86,7 +87,7 @@ final class OpenMetricsFamily implements SampleFamily {
         return where.error("second " + keyword + " line for metric name " + quotedName());
     }
 
-    /** Whether samples of this name belong to the family. */
+    /** Returns whether a sample name is the family name plus a suffix that the family's type allows. */
     boolean owns(String sampleName) {
         return part(sampleName).isPresent();
     }
@@ -116,13 +117,13 @@ final class OpenMetricsFamily implements SampleFamily {
         return samples;
     }
 
-    /** Takes a sample. */
+    /** Validates a sample against the family's type, and adds the sample. */
     void add(SamplePart part, List<Label> labels, double bound, double value) throws MalformedPushException {
         switch (part) {
             case CREATED -> require(UnixSeconds.fits(value), "a time in Unix seconds as \"_created\"", value);
             case VALUE -> checkValue(labels, bound, value);
             case SUM, COUNT -> {
-                // The samples check these, as in text 0.0.4.
+                // FamilySamples validates these, as for text format 0.0.4.
             }
         }
         samples().add(part, labels, bound, value);
@@ -131,7 +132,7 @@ final class OpenMetricsFamily implements SampleFamily {
                     .add(SamplePart.VALUE, labels, bound, value);
         }
         if (part == SamplePart.VALUE && type.kept().hasBuckets() && bound == Double.POSITIVE_INFINITY) {
-            // Without a sum, the count is optional, and equals that of the last bucket.
+            // The count is optional if there is no sum, and equals the value of the +Inf bucket.
             samples().add(SamplePart.COUNT, labels, bound, value);
         }
     }
@@ -149,7 +150,7 @@ final class OpenMetricsFamily implements SampleFamily {
             case HISTOGRAM, GAUGEHISTOGRAM -> requireSeparator(bound, "le");
             case SUMMARY -> requireSeparator(bound, "quantile");
             case GAUGE, UNKNOWN -> {
-                // Any number.
+                // Any value is valid.
             }
         }
     }
@@ -166,7 +167,10 @@ final class OpenMetricsFamily implements SampleFamily {
         }
     }
 
-    /** The families to store: this one, and the gauges of a gauge histogram. */
+    /**
+     * Returns the families to store: this family and, for a gauge histogram, its {@code _gcount} and {@code _gsum}
+     * gauges.
+     */
     List<PushedFamily> close() throws MalformedPushException {
         boolean unitless = type == OpenMetricsType.INFO || type == OpenMetricsType.STATESET;
         if (unitless && unit.filter(text -> !text.isEmpty()).isPresent()) {

@@ -12,26 +12,26 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Parses a push in OpenMetrics 1.0 text. Takes time and memory in proportion to the body, whatever it contains.
+ * Parses a push in the OpenMetrics 1.0 text format. Time and memory are linear in the body size for any input.
  *
- * <p>Source: OpenMetrics 1.0; {@code docs/internals/formats.md} lists the exceptions, and how families are stored.
+ * <p>{@code docs/internals/formats.md} lists the deviations from the specification, and how families are stored.
  */
 public final class OpenMetricsParser {
     private static final byte[] EOF = "# EOF".getBytes(StandardCharsets.US_ASCII);
 
     private OpenMetricsParser() {}
 
-    /** Whether the last line of a body is {@code # EOF}, as OpenMetrics requires. */
+    /** Returns whether the body's last line is {@code # EOF}, as OpenMetrics requires. */
     public static boolean isTerminated(byte[] body, int length) {
         return terminator(body, length).isPresent();
     }
 
     /**
-     * The metric families of a body.
+     * Parses an OpenMetrics body.
      *
-     * @param length how many bytes of the array are the body
-     * @return in the order in which they appear, names unique; those without samples are left out
-     * @throws MalformedPushException at the first mistake, with its line
+     * @param length the number of valid bytes in {@code body}
+     * @return the families that have samples, in input order and with unique names
+     * @throws MalformedPushException at the first error, with its line number
      */
     public static List<PushedFamily> parse(byte[] body, int length, NameRules rules, ParserMemory memory)
             throws MalformedPushException {
@@ -54,7 +54,7 @@ public final class OpenMetricsParser {
         return families.close();
     }
 
-    /** Where the terminator {@code # EOF} begins, if it is the last line that is not empty. */
+    /** Returns the offset of {@code # EOF}, or empty if that marker is not the last non-empty line. */
     private static OptionalInt terminator(byte[] body, int length) {
         int end = length;
         while (end > 0 && (body[end - 1] == '\n' || TextScanner.isPadding(body[end - 1]))) {

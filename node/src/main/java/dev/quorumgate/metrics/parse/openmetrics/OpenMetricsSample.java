@@ -8,9 +8,8 @@ import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.TextStrings;
 
 /**
- * Reads sample lines of OpenMetrics: name and labels, value, perhaps a timestamp, perhaps an exemplar.
- *
- * <p>Source: OpenMetrics 1.0, "ABNF".
+ * Parses OpenMetrics sample lines: a name, labels, a value, an optional timestamp and an optional exemplar. See
+ * OpenMetrics 1.0, "ABNF".
  */
 final class OpenMetricsSample {
     private final TextScanner scanner;
@@ -25,7 +24,7 @@ final class OpenMetricsSample {
         this.exemplar = new ExemplarReader(scanner, strings);
     }
 
-    /** Reads a line up to its line feed. */
+    /** Reads a sample line, and adds the sample to its family. */
     void read() throws MalformedPushException {
         OpenMetricsFamily family = head.read();
         family.add(head.part(), head.labels(), head.bound(), strings.readFloat("value"));

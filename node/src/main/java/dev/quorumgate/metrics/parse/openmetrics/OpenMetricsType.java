@@ -18,10 +18,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The types of OpenMetrics, with the names of their samples and the types as which they are stored. The client model has neither info nor
- * stateset: as gauges, their series keep names and values.
- *
- * <p>Source: OpenMetrics 1.0, "Metric Types" and "Text format".
+ * The OpenMetrics metric types, with their sample name suffixes and the types that they are stored as. The Prometheus
+ * client model has no info or stateset type, so both are stored as gauges with unchanged series names and values. See
+ * OpenMetrics 1.0, "Metric Types" and "Text format".
  */
 enum OpenMetricsType {
     COUNTER(MetricType.COUNTER, "_total"),
@@ -63,12 +62,12 @@ enum OpenMetricsType {
         };
     }
 
-    /** The type of this name, which is in lower case. */
+    /** Returns the type for the lowercase keyword of a TYPE line, or empty if the keyword is unknown. */
     static Optional<OpenMetricsType> of(String word) {
         return Arrays.stream(values()).filter(type -> type.word().equals(word)).findFirst();
     }
 
-    /** All types, for an error text. */
+    /** Returns the comma-separated keywords of all types, for error messages. */
     static String words() {
         return Arrays.stream(values()).map(OpenMetricsType::word).collect(Collectors.joining(", "));
     }
@@ -77,22 +76,26 @@ enum OpenMetricsType {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The type as which a family is stored. */
     MetricType kept() {
         return kept;
     }
 
-    /** The name under which a family is stored: that of its series, if all have the same. */
+    /**
+     * Returns the name under which a family is stored, which includes the {@code _total} or {@code _info} suffix of its
+     * series.
+     */
     String keptName(String familyName) {
         return familyName + keptSuffix;
     }
 
-    /** What a sample with this suffix contains; empty if the type has no such samples. */
+    /**
+     * Returns the metric component that a sample name suffix denotes, or empty if this type does not allow the suffix.
+     */
     Optional<SamplePart> part(String suffix) {
         return Optional.ofNullable(partsBySuffix().get(suffix));
     }
 
-    /** The suffix of the samples that contain this part, which the type must have. */
+    /** Returns the sample name suffix for a metric component, which this type must support. */
     String suffix(SamplePart part) {
         return partsBySuffix().entrySet().stream()
                 .filter(each -> each.getValue() == part)
@@ -101,7 +104,7 @@ enum OpenMetricsType {
                 .getKey();
     }
 
-    /** The names that samples of a family may have, for an error text. */
+    /** Formats the valid sample names of a family, for error messages. */
     String sampleNames(String familyName) {
         return partsBySuffix().keySet().stream()
                 .sorted()
@@ -109,7 +112,7 @@ enum OpenMetricsType {
                 .collect(Collectors.joining(" or "));
     }
 
-    /** Whether samples that hold this part may have exemplars. */
+    /** Returns whether a sample may carry an exemplar. Only counter values and histogram buckets may. */
     boolean takesExemplars(SamplePart part) {
         return part == VALUE && (this == COUNTER || kept.hasBuckets());
     }

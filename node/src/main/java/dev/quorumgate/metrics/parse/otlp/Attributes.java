@@ -18,11 +18,14 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.io.NumberOutput;
 
-/** Turns attributes into labels. */
+/** Converts OTLP attributes to Prometheus labels, strings and hashes. */
 final class Attributes {
     private Attributes() {}
 
-    /** Returns sorted labels. The values of keys that get the same name are joined. */
+    /**
+     * Converts attributes to labels, sorted by name. If several keys map to the same label name, their values are
+     * joined with semicolons.
+     */
     static List<Label> labels(List<KeyValue> attributes, UnaryOperator<String> naming) {
         if (attributes.isEmpty()) {
             return List.of();
@@ -38,7 +41,7 @@ final class Attributes {
         return labels;
     }
 
-    /** Returns a hash that does not depend on their order. */
+    /** Returns an order-independent hash of the attributes. */
     static long hash(List<KeyValue> attributes) {
         long hash = 0;
         for (KeyValue attribute : attributes) {
@@ -47,7 +50,7 @@ final class Attributes {
         return hash;
     }
 
-    /** See {@link ExportingProcess#attributes}. */
+    /** Returns a 16-bit key hash followed by a 16-bit value hash, as stored in {@link ExportingProcess#attributes}. */
     static int shortHash(KeyValue attribute) {
         return shortHash(attribute.getKey(), text(attribute.getValue()));
     }
@@ -69,7 +72,10 @@ final class Attributes {
         };
     }
 
-    /** Has the digits of Go's JSON. {@link Double#toString} differs between versions of Java, which would split a series. */
+    /**
+     * Formats a double with the same digits as Go's JSON encoder. {@link Double#toString} varies between Java versions,
+     * which would split a series in two.
+     */
     private static String number(double value) {
         String shortest = NumberOutput.toString(value, true);
         if (!Double.isFinite(value)) {

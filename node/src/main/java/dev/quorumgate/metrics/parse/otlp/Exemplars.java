@@ -11,9 +11,9 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Translates the exemplars of a point. */
+/** Converts the exemplars of an OTLP data point to Prometheus exemplars. */
 final class Exemplars {
-    /** OpenMetrics allows this number of characters in the names and values of the labels together. */
+    /** The OpenMetrics limit on the combined length of an exemplar's label names and values. */
     private static final int LENGTH_MAX = 128;
 
     private static final int TRACE_ID_BYTES = 16;
@@ -21,7 +21,7 @@ final class Exemplars {
 
     private Exemplars() {}
 
-    /** Returns the latest ones, the oldest of them first. */
+    /** Converts the most recent exemplars, up to a limit, and returns them oldest first. */
     static List<Exemplar> latest(List<io.opentelemetry.proto.metrics.v1.Exemplar> all, int most) {
         return all.isEmpty()
                 ? List.of()
@@ -57,7 +57,7 @@ final class Exemplars {
         return exemplar.build();
     }
 
-    /** An id of zeros means that there was no trace. */
+    /** Adds a trace or span ID as a label, unless the ID has the wrong length or is all zeros, which means no trace. */
     private static void addId(List<Label> labels, String name, ByteString id, int size) {
         if (id.size() == size && !Arrays.equals(id.toByteArray(), new byte[size])) {
             labels.add(new Label(name, HexFormat.of().formatHex(id.toByteArray())));

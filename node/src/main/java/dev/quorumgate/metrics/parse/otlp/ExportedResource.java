@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The metrics of one process in an export.
+ * The metrics of one resource (the exporting process) in an OTLP export.
  *
- * @param job the service, after its namespace if it has one
- * @param attributes those of its resource
- * @param refused its points that are invalid by themselves
- * @param fingerprint a hash of the resource and of all points with their times, which a retry repeats
- * @param isDistinct whether another process cannot have sent the same, because the resource or a fine clock sets this one apart
+ * @param job the service name, prefixed with the service namespace if there is one
+ * @param attributes the resource attributes
+ * @param refused the data points that were rejected during parsing
+ * @param fingerprint a hash of the resource and all data points with their timestamps; a retry has the same hash
+ * @param isDistinct true if the resource attributes or high-resolution timestamps rule out an identical export from
+ *     another process
  */
 public record ExportedResource(
         String job,
@@ -29,7 +30,11 @@ public record ExportedResource(
         RefusedPoints refused,
         long fingerprint,
         boolean isDistinct) {
-    /** Returns the resources of one request. Those that a collector has made together must not be taken for one changing process. */
+    /**
+     * Returns the resources of a request with siblings marked. Siblings share a job, process name and timestamp, but
+     * differ in their attributes. Collectors produce them, and they must not be mistaken for one process whose
+     * attributes change.
+     */
     static List<ExportedResource> markingSiblings(List<ExportedResource> all) {
         if (all.size() < 2) {
             return all;
@@ -56,7 +61,10 @@ public record ExportedResource(
         return List.<Object>of(job, process.name(), process.timeNanos());
     }
 
-    /** Returns the job, with those of these labels that the resource has. */
+    /**
+     * Returns the grouping key: the job, plus each of the given labels for which the resource has a non-empty
+     * attribute.
+     */
     public GroupingKey key(List<String> labelNames) {
         List<Label> labels = new ArrayList<>(List.of(new Label(GroupingKey.JOB, job)));
         if (!labelNames.isEmpty()) {
@@ -68,7 +76,7 @@ public record ExportedResource(
         return GroupingKey.of(labels);
     }
 
-    /** Returns the number of its points, valid or not. */
+    /** Returns the number of data points, including rejected points. */
     public long points() {
         return refused.count()
                 + families.stream().mapToLong(family -> family.points().size()).sum();

@@ -1,6 +1,9 @@
 package dev.quorumgate.metrics.parse.otlp;
 
-/** A point cannot be stored. The message continues a sentence that begins with its metric. */
+/**
+ * Thrown if an OTLP data point cannot be stored. The message completes a sentence whose subject is the metric, such as
+ * "has explicitBounds that do not increase".
+ */
 final class InvalidPointException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The two encodings of OTLP. */
+/** The OTLP wire encodings, which decode export requests and encode responses. */
 public enum OtlpEncoding {
     PROTOBUF("application/x-protobuf"),
     JSON("application/json");
@@ -22,7 +22,7 @@ public enum OtlpEncoding {
         this.contentType = contentType;
     }
 
-    /** Returns the encoding with this {@code Content-Type}; empty if there is none. */
+    /** Returns the encoding for a {@code Content-Type} value, or empty if the type is unsupported. */
     public static Optional<OtlpEncoding> of(String contentType) {
         String name = contentType.split(";", 2)[0].strip();
         return Stream.of(values())
@@ -35,9 +35,9 @@ public enum OtlpEncoding {
     }
 
     /**
-     * Returns the resources of a request that have points.
+     * Parses an export request, and returns the resources that have data points.
      *
-     * @throws MalformedPushException if the body as a whole cannot be read
+     * @throws MalformedPushException if the body cannot be decoded or has too many resources
      */
     public List<ExportedResource> read(InputStream body) throws MalformedPushException {
         ExportMetricsServiceRequest request = this == JSON ? OtlpJson.read(body) : protobuf(body);
@@ -63,7 +63,7 @@ public enum OtlpEncoding {
         }
     }
 
-    /** Encodes a response or an error. */
+    /** Encodes an export response or an error status. */
     public byte[] write(Message response) {
         return this == JSON ? OtlpJson.write(response) : response.toByteArray();
     }

@@ -26,11 +26,11 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The JSON of OTLP. Protobuf's own reader does not fit: it takes the hexadecimal ids of traces for base64, and it builds a tree of the whole body
- * first. For one use.
+ * Reads and writes the OTLP JSON encoding. Protobuf's JSON parser is unsuitable, because it decodes hexadecimal trace
+ * IDs as base64 and first builds a tree of the whole body. Instances are single-use.
  */
 final class OtlpJson {
-    /** The limit of the binary encoding. */
+    /** The maximum nesting depth, the same as for binary protobuf. */
     private static final int DEPTH_MAX = 100;
 
     private static final int NUMBER_LENGTH_MAX = 100;
@@ -67,7 +67,7 @@ final class OtlpJson {
         return request.build();
     }
 
-    /** Unknown fields are skipped, as OTLP demands. */
+    /** Reads the current JSON object as a message. Skips unknown fields, as OTLP requires. */
     private Message message(Message.Builder message) throws MalformedPushException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw expected("an object");
@@ -114,7 +114,10 @@ final class OtlpJson {
         };
     }
 
-    /** JavaScript writes half of a surrogate pair for a text that was cut there. That must not cost the whole export. */
+    /**
+     * Reads a string and replaces unpaired surrogates. JavaScript produces them when it truncates a string, which must
+     * not fail the whole export.
+     */
     private String string() throws MalformedPushException {
         if (json.currentToken() != JsonToken.VALUE_STRING) {
             throw expected("a string");
@@ -162,7 +165,7 @@ final class OtlpJson {
         return Double.parseDouble(text);
     }
 
-    /** A time has more digits than a double, so it is read from its text. */
+    /** Reads an integer from its digits, because a double cannot hold a nanosecond timestamp exactly. */
     private long integer(int bits, boolean isSigned) throws MalformedPushException {
         try {
             BigDecimal number = new BigDecimal(number());
@@ -178,7 +181,7 @@ final class OtlpJson {
         throw expected("a whole number of " + bits + " bits" + (isSigned ? "" : " without a sign"));
     }
 
-    /** A number may be written as a string. */
+    /** Returns the text of a numeric value, which may be written as a JSON number or string. */
     private String number() throws MalformedPushException {
         boolean isText = json.currentToken().isNumeric() || json.currentToken() == JsonToken.VALUE_STRING;
         if (!isText || json.getStringLength() > NUMBER_LENGTH_MAX) {
@@ -196,7 +199,7 @@ final class OtlpJson {
         return wellFormed(Utf16.cut(text, 300));
     }
 
-    /** Writes an answer, which has only messages, texts and whole numbers. */
+    /** Encodes a response as JSON. Supports only message, string and integer fields. */
     static byte[] write(Message response) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {

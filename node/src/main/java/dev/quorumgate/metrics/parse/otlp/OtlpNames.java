@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Translates the names of OpenTelemetry as Prometheus does by default, so that dashboards work with either. */
+/**
+ * Translates OpenTelemetry metric and attribute names as Prometheus does by default, so that dashboards work with
+ * either receiver.
+ */
 public final class OtlpNames {
-    /** The attribute that Prometheus calls {@code instance}. */
+    /** The resource attribute that becomes the {@code instance} label. */
     static final String INSTANCE_ID = "service.instance.id";
 
     private static final Map<String, String> UNITS = pairs("""
@@ -31,9 +34,9 @@ public final class OtlpNames {
     }
 
     /**
-     * Returns the name of a metric; an empty text if it has no letter or digit.
+     * Returns the Prometheus name of a metric, or an empty string if the OTLP name has no letter or digit.
      *
-     * @param suffix {@code total}, {@code ratio}, or an empty text
+     * @param suffix {@code total}, {@code ratio}, or empty for no suffix
      */
     static String metric(String name, String unit, String suffix) {
         List<String> parts = partsOf(name);
@@ -57,7 +60,9 @@ public final class OtlpNames {
         return NameRules.isStart(joined.charAt(0), true) ? joined : "_" + joined;
     }
 
-    /** A unit in braces is only a comment. */
+    /**
+     * Translates a unit to a metric name suffix. A unit with braces is only an annotation, and yields an empty string.
+     */
     private static String word(String unit, Map<String, String> known) {
         return unit.contains("{") || unit.contains("}")
                 ? ""
@@ -78,7 +83,7 @@ public final class OtlpNames {
         return parts;
     }
 
-    /** Returns the label for an attribute of a point; an empty text for an empty key. */
+    /** Returns the label name for a data point attribute, or an empty string for an empty key. */
     public static String label(String key) {
         StringBuilder written = new StringBuilder(key.length());
         key.codePoints().forEach(c -> written.append(NameRules.isContinuation(c, false) ? (char) c : '_'));
@@ -89,7 +94,7 @@ public final class OtlpNames {
         return name.startsWith("_") && !name.startsWith("__") ? "key" + name : name;
     }
 
-    /** Returns the grouping label for an attribute of a resource. */
+    /** Returns the grouping label name for a resource attribute. */
     public static String resourceLabel(String key) {
         return key.equals(INSTANCE_ID) ? "instance" : label(key);
     }

@@ -21,19 +21,19 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Translates the value of a point into the client model of Prometheus. */
+/** Converts OTLP data point values to the Prometheus client model. */
 final class PointValues {
 
-    /** With a higher scale, the index of most numbers would not fit into its field. */
+    /** The highest exponential histogram scale. Above it, the bucket index of most values would overflow its field. */
     private static final int SCALE_MAX = 30;
 
-    /** Two buckets have all numbers at this scale. */
+    /** The lowest exponential histogram scale, at which two buckets cover all doubles. */
     private static final int SCALE_MIN = -11;
 
-    /** No double is beyond two to the power of this, or of its negative. */
+    /** An upper bound on the absolute binary exponent of any double. */
     private static final int EXPONENT_MAX = 1100;
 
-    /** That of Prometheus. Totals need the same one from all senders. */
+    /** Prometheus's default zero threshold. Aggregation requires the same threshold from all senders. */
     private static final double ZERO_THRESHOLD_DEFAULT = 1e-128;
 
     private static final int NATIVE_EXEMPLARS_MAX = 10;
@@ -57,12 +57,15 @@ final class PointValues {
         return Metric.newBuilder().setCounter(counter).build();
     }
 
-    /** JavaScript writes NaN as null. */
+    /** Returns a data point's value, or NaN if it has none, because JavaScript serializes NaN as null. */
     private static double number(NumberDataPoint point) {
-        return point.hasAsInt() ? (double) point.getAsInt() : point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
+        if (point.hasAsInt()) {
+return (double) point.getAsInt();
+}
+return point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
     }
 
-    /** Returns whether a value has observations, but not their sum. */
+    /** Returns whether a histogram or summary has observations but no sum. */
     static boolean lacksSum(Metric value) {
         return (value.getHistogram().getSampleCount() > 0
                         && !value.getHistogram().hasSampleSum())
@@ -70,7 +73,7 @@ final class PointValues {
                         && !value.getSummary().hasSampleSum());
     }
 
-    /** Quantiles cannot be added up, so they are left out. */
+    /** Converts a summary's count and sum. Quantiles are dropped, because they cannot be aggregated. */
     static Metric summary(SummaryDataPoint point) throws InvalidPointException {
         Metric.Builder value = Metric.newBuilder();
         value.getSummaryBuilder().setSampleCount(plus(0, point.getCount()));
@@ -80,7 +83,10 @@ final class PointValues {
         return value.build();
     }
 
-    /** OTLP counts each bucket by itself, and the last one has no bound. Some SDKs omit that one, or read the count a moment before the buckets. */
+    /**
+     * Converts OTLP's per-bucket counts to a classic histogram with cumulative buckets. Tolerates SDKs that omit the
+     * final, unbounded bucket, or that read the count slightly before the buckets.
+     */
     static Metric histogram(HistogramDataPoint point) throws InvalidPointException {
         boolean hasBuckets = point.getCount() == 0
                 ? point.getBucketCountsCount() > 0
@@ -120,7 +126,10 @@ final class PointValues {
         return Metric.newBuilder().setHistogram(histogram).build();
     }
 
-    /** A total gets the lowest resolution of its parts, so a point without buckets has the highest one. */
+    /**
+     * Converts an exponential histogram to a native histogram. A data point without buckets gets the highest
+     * resolution, because a total takes the lowest resolution of its inputs.
+     */
     static Metric nativeHistogram(ExponentialHistogramDataPoint point) throws InvalidPointException {
         boolean isEmpty = Stream.of(point.getNegative(), point.getPositive())
                 .allMatch(side -> side.getBucketCountsList().stream().allMatch(count -> count == 0));
@@ -151,7 +160,10 @@ final class PointValues {
         return Metric.newBuilder().setHistogram(histogram).build();
     }
 
-    /** Returns the buckets that are not empty. Prometheus numbers a bucket by its upper bound, and OTLP by its lower one. */
+    /**
+     * Returns the non-zero counts by Prometheus bucket index. Prometheus indexes a bucket by its upper bound, and OTLP
+     * by its lower bound.
+     */
     private static SortedMap<Integer, Long> byIndex(ExponentialHistogramDataPoint.Buckets buckets, int scale)
             throws InvalidPointException {
         SortedMap<Integer, Long> counts = new TreeMap<>();
@@ -163,7 +175,7 @@ final class PointValues {
                             "has the bucket " + sent + ", which no number reaches at the scale " + scale);
                 }
                 int index = (int) (sent >> Math.max(0, scale - NativeSchemas.MAX)) + 1;
-                // Prometheus has no buckets that are so wide, so the one with the same upper bound stands for it.
+                // If the bucket is wider than Prometheus supports, use the bucket with the same upper bound.
                 index = scale < NativeSchemas.MIN
                         ? Math.min(
                                 index << (NativeSchemas.MIN - scale), (Double.MAX_EXPONENT + 1) >> -NativeSchemas.MIN)
@@ -174,7 +186,7 @@ final class PointValues {
         return counts;
     }
 
-    /** Writes spans and deltas, and returns the number of observations. */
+    /** Encodes bucket counts as native histogram spans and deltas, and returns the number of observations. */
     private static long write(SortedMap<Integer, Long> counts, Supplier<BucketSpan.Builder> spans, LongConsumer deltas)
             throws InvalidPointException {
         BucketSpan.Builder span = null;

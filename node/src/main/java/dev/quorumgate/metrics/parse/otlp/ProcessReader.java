@@ -14,14 +14,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Finds out from a resource and from the times of its points which process has sent them. For one use. */
+/**
+ * Derives the identity of the process that sent an OTLP export from the resource attributes and data point timestamps.
+ * Single-use.
+ */
 final class ProcessReader {
     static final long SECOND = 1_000_000_000;
 
     private static final long MILLISECOND = 1_000_000;
     private static final long MICROSECOND = 1000;
 
-    /** The clock of Windows has this unit, and stands still for up to 16 ms. */
+    /** The Windows clock unit, in nanoseconds. That clock can return the same value for up to 16 ms. */
     private static final long TICK = 100;
 
     private static final int ATTRIBUTES_MAX = 64;
@@ -29,7 +32,7 @@ final class ProcessReader {
     private static final String PID = "process.pid";
     private static final List<String> HOSTS = List.of("host.name", "host.id", "container.id", "k8s.pod.uid");
 
-    /** A UUID that is not derived from a name, or another long random number. */
+    /** Matches a random instance ID: a UUID that is not name-based, or a long hexadecimal number. */
     private static final Pattern RANDOM =
             Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-[1467]\\p{XDigit}{3}-|\\p{XDigit}{24}");
 
@@ -48,7 +51,7 @@ final class ProcessReader {
     private boolean hasCumulativeSums;
     private boolean lacksStart;
 
-    /** All times are multiples of this: a second, a millisecond, a tick, or 1. */
+    /** The inferred clock resolution: the largest of 1 s, 1 ms, 100 ns and 1 ns that divides all timestamps so far. */
     private long unit = SECOND;
 
     private boolean hasRoundedDeltas = true;
@@ -61,11 +64,11 @@ final class ProcessReader {
         this.isRandom = RANDOM.matcher(id).find();
         this.isUnique = isRandom
                 || (!pid.isEmpty() && HOSTS.stream().anyMatch(key -> !value(key).isEmpty()));
-        // A collector that scrapes copies the attributes of its target, and adds the scheme of its address.
+        // A scraping collector copies its target's attributes, and adds the target's URL scheme.
         this.isScraped = !(value("url.scheme") + value("http.scheme")).isEmpty();
     }
 
-    /** Returns the value of an attribute; an empty text if there is none. */
+    /** Returns the value of a resource attribute, or an empty string if the attribute is absent. */
     String value(String key) {
         for (KeyValue attribute : attributes) {
             String value = attribute.getKey().equals(key) ? Attributes.text(attribute.getValue()) : "";
@@ -80,7 +83,12 @@ final class ProcessReader {
         return resource;
     }
 
-    /** @param isSinceStart whether the value is cumulative, which that of an up-down counter is too */
+    /**
+     * Records the timestamps of a data point.
+     *
+     * @param isSinceStart true if a non-delta value has accumulated since the start time, which includes up-down
+     *     counters
+     */
     void add(DataPointKey place, Temporality temporality, boolean isSinceStart) {
         long start = place.startNanos();
         time = Math.max(time, place.timeNanos());
@@ -98,12 +106,19 @@ final class ProcessReader {
         }
     }
 
-    /** Returns whether no other process can have sent the same. Runs with one id can, if their times are rounded to seconds. */
+    /**
+     * Returns whether no other process can have sent an identical export. Runs that share an instance ID can, if their
+     * timestamps are rounded to seconds.
+     */
     boolean isDistinct() {
         return isUnique || unit < MILLISECOND || (!id.isEmpty() && (unit < SECOND || deltaEnd == Long.MAX_VALUE));
     }
 
-    /** @param fingerprint see {@link ExportedResource#fingerprint} */
+    /**
+     * Builds the process identity after all data points have been recorded.
+     *
+     * @param fingerprint the export's content hash, see {@link ExportedResource#fingerprint}
+     */
     ExportingProcess finish(String job, long fingerprint, List<Warning> warnings) {
         boolean isCumulative = cumulativeStart != Long.MAX_VALUE;
         long name = id.isEmpty() && pid.isEmpty() ? 0 : Hash64.of(id + "\n" + pid);
@@ -113,7 +128,8 @@ final class ProcessReader {
                 traits.add(trait);
             }
         }
-        // Cron starts many processes in one second. With a finer clock, the state machine warns when two meet.
+        // Cron starts many processes in the same second. With a finer clock, the state machine warns only on an actual
+        // collision.
         boolean isAmbiguous = (hasCumulativeSums && unit == SECOND && !isDistinct()) || (lacksStart && !isUnique);
         return new ExportingProcess(
                 keys(Hash64.of(job), name),
@@ -157,7 +173,7 @@ final class ProcessReader {
             return new ExportingProcess.Keys(
                     Hash64.mix(has(Trait.NANOSECONDS) ? job : byName, cumulativeStart), 0, ifNamed);
         }
-        // Rounded deltas of two runs in a row would look like those of one process.
+        // With rounded timestamps, the deltas of two consecutive runs would appear to come from one process.
         return isUnique || hasRoundedDeltas
                 ? new ExportingProcess.Keys(0, 0, byName)
                 : new ExportingProcess.Keys(Hash64.mix(byName, ~deltaEnd), Hash64.mix(byName, ~deltaStart), 0);

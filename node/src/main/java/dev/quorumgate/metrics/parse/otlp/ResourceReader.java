@@ -23,21 +23,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Translates the metrics of one resource. An invalid point is left out, and does not affect the others. For one use. */
+/**
+ * Converts the metrics of one OTLP resource to Prometheus families. An invalid data point is rejected without affecting
+ * the other points. Single-use.
+ */
 final class ResourceReader {
 
-    /** Each part of a large export repeats these texts. */
+    /** Names and help strings are limited in length because every command of a split export repeats them. */
     private static final int NAME_LENGTH_MAX = 500;
 
     private static final int HELP_LENGTH_MAX = 4000;
 
-    /** About 5,000 classic buckets. */
+    /** The maximum encoded size of a data point value, enough for about 5,000 classic buckets. */
     private static final int VALUE_BYTES_MAX = 64 << 10;
 
-    /** The name that SDKs use in the same case. */
+    /** The job name for a resource without {@code service.name}. The SDKs use the same default. */
     private static final String NO_SERVICE = "unknown_service";
 
-    /** Flink sends the whole count of a histogram with the start of its last interval. Each task has its own series, so that count is a level. */
+    /**
+     * Flink's instrumentation scope. Flink sends a histogram's cumulative count with the start time of the last
+     * interval. Each task has its own series, so the count is stored as a last value, like a gauge.
+     */
     private static final String FLINK_SCOPE = "flink.common.metrics";
 
     private final String job;
@@ -47,7 +53,7 @@ final class ResourceReader {
     private RefusedPoints refused = RefusedPoints.NONE;
     private long fingerprint;
 
-    /** The fields that all kinds of points have. */
+    /** The fields common to all OTLP data point types. */
     private record Point(List<KeyValue> attributes, long startNanos, long timeNanos, int flags, Value value) {
         boolean hasValue() {
             return (flags & DataPointFlags.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK_VALUE) == 0;
@@ -84,12 +90,15 @@ final class ResourceReader {
                 reader.process.isDistinct());
     }
 
-    /** Two instruments can differ only in their descriptions, so those are part of a stream. */
+    /**
+     * Converts a metric and adds its valid data points to the result. The description is part of the stream identity,
+     * because two instruments may differ in nothing else.
+     */
     private void read(Metric metric, long ofScope, boolean isLevel) {
 
         FamilyMetadata metadata = metadataOf(metric);
         Optional<Temporality> temporality = isLevel ? Optional.of(Temporality.CURRENT) : temporalityOf(metric);
-        // A level ends with a point without a value, and a total stays.
+        // A point without a value ends a last-value series, but does not affect a total.
         Stream<Point> points = pointsOf(metric)
                 .filter(point -> point.hasValue() || temporality.equals(Optional.of(Temporality.CURRENT)));
         Optional<String> error = errorIn(metadata.name(), temporality);
@@ -187,7 +196,10 @@ final class ResourceReader {
                 Optional.empty());
     }
 
-    /** The cumulative value of an up-down counter is a level. A sum of the levels of processes that have ended would mean nothing. */
+    /**
+     * Returns a metric's temporality, or empty if it is unspecified. A cumulative up-down counter is treated as a
+     * gauge, because a sum that includes the last values of exited processes would be meaningless.
+     */
     private static Optional<Temporality> temporalityOf(Metric metric) {
         return switch (metric.getDataCase()) {
             case SUM ->
@@ -207,7 +219,10 @@ final class ResourceReader {
         };
     }
 
-    /** A summary cannot state its temporality. Micrometer rounds the times of its deltas to its step. */
+    /**
+     * Returns whether a data point covers exactly one aligned interval. Summaries have no temporality field, but
+     * Micrometer aligns the timestamps of its deltas to its export step.
+     */
     private static boolean isOneStep(Point point) {
         long step = point.timeNanos - point.startNanos;
         return point.startNanos > 0 && step > 0 && step % ProcessReader.SECOND == 0 && point.startNanos % step == 0;

@@ -1,4 +1,4 @@
-/** Reads the requests of OTLP, and gives their metrics the names, labels and values that they have in Prometheus. */
+/** Parses OTLP export requests, and translates their metrics to Prometheus names, labels and values. */
 @NullMarked
 package dev.quorumgate.metrics.parse.otlp;
 

@@ -8,10 +8,10 @@ import dev.quorumgate.metrics.format.NativeSchemas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a {@code Histogram} message with classic buckets, native ones, or both.
+ * Validates a protobuf {@code Histogram} message with classic buckets, native buckets, or both.
  *
- * <p>Native buckets must fulfil the conditions that Prometheus checks when it scrapes ({@code model/histogram}, {@code Validate}): it
- * drops a histogram that is not consistent.
+ * <p>Native buckets must pass the checks that Prometheus applies during a scrape ({@code Validate} in
+ * {@code model/histogram}), because Prometheus drops inconsistent histograms.
  */
 final class HistogramMessage {
     private static final int SAMPLE_COUNT = 1 << 3;
@@ -58,7 +58,10 @@ final class HistogramMessage {
         this.pairs = pairs;
     }
 
-    /** Reads what the field just begun holds; the first mistake in it, null if there is none. */
+    /**
+     * Consumes the histogram in the current field, and returns the first validation error, or null if the histogram is
+     * valid.
+     */
     @Nullable
     String read() throws WireFormatException, MalformedPushException {
         int entered = reader.enter();
@@ -136,20 +139,20 @@ final class HistogramMessage {
         if (!(zeroThreshold >= 0 && zeroThreshold <= Double.MAX_VALUE)) {
             return "zero_threshold must be a finite number of at least 0, got " + Decimals.format(zeroThreshold);
         }
-        // Prometheus decides by the same rule which buckets it reads.
+        // Prometheus uses the same rule to choose between float and integer buckets.
         boolean floats = countFloat > 0 || zeroCountFloat > 0;
         String found = negative.error(floats);
         if (found == null) {
             found = positive.error(floats);
         }
-        // Sums of floats are not exact, so they are not compared.
+        // Floating-point sums are inexact, so only integer buckets are compared with the sample count.
         return found != null || floats ? found : countError();
     }
 
     private @Nullable String countError() {
         long inBuckets = Counts.add(Counts.add(negative.total(), positive.total()), zeroCount);
         int comparison = Long.compareUnsigned(inBuckets, count);
-        // An observation of NaN counts but is in no bucket.
+        // A NaN observation increments the count, but no bucket.
         if (comparison == 0 || (comparison < 0 && Double.isNaN(sum))) {
             return null;
         }

@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.Label;
 
-/** Reads the {@code LabelPair} messages of one metric family, which stand in metrics and in exemplars. */
+/** Reads the {@code LabelPair} messages in the metrics and exemplars of one family. */
 final class LabelPairs {
     private static final int NAME = (1 << 3) | 2;
     private static final int VALUE = (2 << 3) | 2;
@@ -22,7 +22,7 @@ final class LabelPairs {
         this.metricName = metricName;
     }
 
-    /** Reads one pair; what it lacks is empty. */
+    /** Reads a label pair. A missing name or value becomes an empty string. */
     Label read() throws WireFormatException, MalformedPushException {
         String name = "";
         String value = "";
@@ -38,7 +38,7 @@ final class LabelPairs {
         return memory.label(name, value);
     }
 
-    /** Walks through an {@code Exemplar} message. */
+    /** Consumes an {@code Exemplar} message, and checks that it is well-formed and has UTF-8 labels. */
     void checkExemplar() throws WireFormatException, MalformedPushException {
         int entered = reader.enter();
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {

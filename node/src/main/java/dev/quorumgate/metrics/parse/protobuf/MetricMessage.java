@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the {@code Metric} messages of one family, one after another. */
+/** Parses the protobuf {@code Metric} messages of one family. An instance is reused for all metrics of the family. */
 public final class MetricMessage {
     private static final int LABEL = (1 << 3) | 2;
     private static final int GAUGE = (2 << 3) | 2;
@@ -40,7 +40,7 @@ public final class MetricMessage {
     private final ByteArrayOutputStream value = new ByteArrayOutputStream();
     private Optional<String> timestamp = Optional.empty();
 
-    /** The first mistake in the values of the metric, which is reported when all its labels are known. */
+    /** The first validation error in the metric's values. It is reported once all labels have been read. */
     private @Nullable String error;
 
     MetricMessage(byte[] body, WireReader reader, FamilyMetadata family, ParserMemory memory) {
@@ -50,7 +50,7 @@ public final class MetricMessage {
         this.pairs = new LabelPairs(reader, family.name(), memory);
     }
 
-    /** Reads the metric that the field just begun holds. */
+    /** Reads the metric in the current field. */
     PushedMetric read() throws WireFormatException, MalformedPushException {
         labels.clear();
         held.clear();
@@ -125,7 +125,10 @@ public final class MetricMessage {
         reader.leave(entered);
     }
 
-    /** Protobuf would merge a value in two pieces. No client sends that, and scrapers may not expect it. */
+    /**
+     * Records a value field, and flags a duplicate as an error. Protobuf would merge duplicates, but no client sends
+     * them, and scrapers may not expect them.
+     */
     private void hold(MetricType type) {
         if (!held.add(type)) {
             note("field " + type.word() + " occurs twice");
@@ -138,7 +141,10 @@ public final class MetricMessage {
         }
     }
 
-    /** The value fields: those that stood between labels, and those from {@code from} up to {@code to}. */
+    /**
+     * Returns the metric's encoded fields without its labels: the bytes buffered so far, followed by the body range
+     * from {@code from} to {@code to}.
+     */
     private byte[] valueWith(int from, int to) {
         if (value.size() == 0) {
             return from == to ? NOTHING : Arrays.copyOfRange(body, from, to);

@@ -5,9 +5,10 @@ import dev.quorumgate.metrics.format.Decimals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the native buckets of one sign of a histogram. Stores no buckets: a span of a few bytes may claim four billion.
+ * Validates the positive or the negative buckets of a native histogram. The buckets are not stored, because a span of a
+ * few bytes can declare four billion of them.
  *
- * <p>Source of checks and texts: Prometheus, {@code model/histogram}, {@code Validate}.
+ * <p>The checks and messages follow {@code Validate} in Prometheus's {@code model/histogram}.
  */
 final class NativeBuckets {
     private static final int SPAN_OFFSET = 1 << 3;
@@ -26,7 +27,7 @@ final class NativeBuckets {
     private long counts;
     private @Nullable String countError;
 
-    /** For the buckets of one sign, {@code negative} or {@code positive}. */
+    /** Creates a validator for the {@code negative} or {@code positive} side of a histogram. */
     NativeBuckets(String side) {
         this.side = side;
     }
@@ -66,7 +67,7 @@ final class NativeBuckets {
         reader.leave(entered);
     }
 
-    /** Takes the count of the next bucket as difference to the one before. */
+    /** Records the next integer bucket, whose count is relative to the previous bucket. */
     void addDelta(long delta) {
         deltas++;
         lastCount += delta;
@@ -76,7 +77,7 @@ final class NativeBuckets {
         total = Counts.add(total, lastCount);
     }
 
-    /** Takes the count of the next bucket. */
+    /** Records the absolute count of the next float bucket. */
     void addCount(double count) {
         counts++;
         if (!(count >= 0) && countError == null) {
@@ -88,7 +89,7 @@ final class NativeBuckets {
         return spans == 0 && deltas == 0 && counts == 0;
     }
 
-    /** What is wrong with them as buckets of a histogram of floats, or of integers; null if nothing is. */
+    /** Returns the first error in the spans and in the float or integer buckets, or null if they are valid. */
     @Nullable
     String error(boolean floats) {
         long buckets = floats ? counts : deltas;
@@ -102,7 +103,7 @@ final class NativeBuckets {
         return found == null ? null : side + " side: " + found;
     }
 
-    /** The sum of integer counts, as an unsigned number. */
+    /** Returns the unsigned sum of the integer bucket counts. */
     long total() {
         return total;
     }

@@ -15,14 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses a push of {@code io.prometheus.client.MetricFamily} messages, each after its length. Strings and numbers are checked as in
- * the text format; the Pushgateway accepts anything, and then serves what no scraper can read. As in the Pushgateway, a name may be any
- * UTF-8 text even without {@code --push.enable-utf8-names}, and scrapes escape it.
+ * Parses a push of length-delimited {@code io.prometheus.client.MetricFamily} messages. Strings and numbers are
+ * validated as in the text format, whereas the Pushgateway accepts anything and then serves output that scrapers cannot
+ * read. As in the Pushgateway, a name may be any UTF-8 string even without {@code --push.enable-utf8-names}, and
+ * scrapes escape it.
  *
- * <p>The values of metrics are checked and copied byte for byte, without objects for their messages. This keeps unknown fields, and limits
- * the memory for a hostile body to a small multiple of its size.
+ * <p>Metric values are validated and copied byte for byte, without creating message objects. This preserves unknown
+ * fields, and limits the memory for a hostile body to a small multiple of its size.
  *
- * <p>The messages are proto2, so a missing field differs from a zero. A missing type means a counter.
+ * <p>The messages are proto2, so a missing field differs from zero. The type defaults to counter.
  */
 public final class ProtobufParser {
     private static final int NAME = (1 << 3) | 2;
@@ -35,7 +36,7 @@ public final class ProtobufParser {
     private final WireReader reader;
     private final ParserMemory memory;
 
-    /** For error messages: the name of the family once it is known, and the number of the metric. */
+    /** The current family's name for error messages, or empty until the name has been parsed. */
     private String family = "";
 
     private int metric;
@@ -47,11 +48,11 @@ public final class ProtobufParser {
     }
 
     /**
-     * The metric families of a body.
+     * Parses a delimited protobuf body.
      *
-     * @param length how many bytes of the array are the body
-     * @return names unique: of several families of one name the last is kept; those without metrics are kept too
-     * @throws MalformedPushException at the first mistake
+     * @param length the number of valid bytes in {@code body}
+     * @return the families, including those without metrics; if a name is repeated, the last family wins
+     * @throws MalformedPushException at the first error
      */
     public static List<PushedFamily> parse(byte[] body, int length, ParserMemory memory) throws MalformedPushException {
         return new ProtobufParser(body, length, memory).parse();
@@ -89,7 +90,10 @@ public final class ProtobufParser {
         }
     }
 
-    /** Where parsing has stopped, {@code message 2 ("m"), metric 5, at byte 123 of the decoded body}. */
+    /**
+     * Describes the parser's position for an error message, such as {@code message 2 ("m"), metric 5, before byte 123
+     * of the decoded body}.
+     */
     private String place(int message) {
         return "message " + message + (family.isEmpty() ? "" : " (" + GoQuote.quote(family) + ")")
                 + (metric == 0 ? "" : ", metric " + metric) + ", before byte " + reader.position()

@@ -4,7 +4,7 @@ import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.DistinctBounds;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one {@code Summary} message. */
+/** Checks that a protobuf {@code Summary} message is well-formed and has no duplicate quantiles. */
 final class SummaryMessage {
     private static final int QUANTILE = (3 << 3) | 2;
     private static final int CREATED_TIMESTAMP = (4 << 3) | 2;
@@ -18,7 +18,10 @@ final class SummaryMessage {
         this.reader = reader;
     }
 
-    /** Reads what the field just begun holds; the mistake in it, null if there is none. */
+    /**
+     * Consumes the summary in the current field, and returns the first validation error, or null if the summary is
+     * valid.
+     */
     @Nullable
     String read() throws WireFormatException {
         int entered = reader.enter();

@@ -1,6 +1,6 @@
 package dev.quorumgate.metrics.parse.protobuf;
 
-/** Bytes are not the protobuf message that they should be. */
+/** Thrown if the input violates the protobuf wire format. */
 final class WireFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -9,12 +9,14 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of protobuf messages in an array. It is written by hand for two reasons. It creates no objects for messages: a body of a
- * few megabytes can have millions of empty ones, and each object would be many times larger. And it is strict where protobuf's own Java
- * reader is not, for example with lengths of more than 32 bits: accepted bytes are served to scrapers as they are, and all of them must be
- * able to read these. Used by one thread.
+ * Reads the protobuf wire format from a byte array. Not thread-safe.
  *
- * <p>Source: protobuf's encoding guide. Groups, which this model never had, are refused.
+ * <p>Protobuf's Java parser is unsuitable for two reasons. It allocates an object per message, and a body of a few
+ * megabytes can contain millions of empty messages. It is also lenient, for example with lengths of more than 32 bits,
+ * whereas accepted bytes are served unchanged and must be readable by every scraper.
+ *
+ * <p>Follows the protobuf encoding guide, but rejects the group wire types, which the Prometheus client model has never
+ * used.
  */
 public final class WireReader {
     private static final int VARINT = 0;
@@ -32,40 +34,42 @@ public final class WireReader {
     private int textStart;
     private int textEnd;
 
-    /** For what is in the array from its start up to {@code length}. */
+    /** Creates a reader for the first {@code length} bytes of the array. */
     WireReader(byte[] bytes, int length) {
         this.bytes = bytes;
         this.end = length;
     }
 
-    /** Where it is in the array. */
     int position() {
         return position;
     }
 
-    /** Goes back to where it was in the message it is in. */
+    /** Rewinds to an earlier position within the current message. */
     void returnTo(int earlier) {
         position = earlier;
     }
 
-    /** Whether the message, or whatever else was entered, has more. */
+    /** Returns whether the current message or packed field has unread bytes. */
     boolean hasMore() {
         return position < end;
     }
 
-    /** Reads the length of what follows and enters it: nothing beyond it is read until {@link #leave} gets the result. */
+    /**
+     * Reads a length prefix and limits reading to that many bytes. Returns the previous limit, which the caller passes
+     * to {@link #leave}.
+     */
     int enter() throws WireFormatException {
         int outerEnd = end;
         end = readEnd();
         return outerEnd;
     }
 
-    /** Leaves what was entered, which must have been read to its end. */
+    /** Restores the enclosing message's limit. The nested content must have been read completely. */
     void leave(int outerEnd) {
         end = outerEnd;
     }
 
-    /** The tag of the next field; 0 at the end of the message. */
+    /** Reads the next field's tag, or returns 0 at the end of the message. */
     int nextTag() throws WireFormatException {
         if (position == end) {
             return 0;
@@ -77,7 +81,7 @@ public final class WireReader {
         return (int) tag;
     }
 
-    /** Skips the field just begun. */
+    /** Skips the value of the field whose tag was just read. */
     void skip(int tag) throws WireFormatException {
         switch (tag & 7) {
             case VARINT -> readVarint();
@@ -88,7 +92,7 @@ public final class WireReader {
         }
     }
 
-    /** Walks through a message in which nothing needs a look, so that it is certain to be one. */
+    /** Skips a nested message field by field, to verify that it is well-formed. */
     void skipMessage() throws WireFormatException {
         int outerEnd = enter();
         for (int tag = nextTag(); tag != 0; tag = nextTag()) {
@@ -97,7 +101,7 @@ public final class WireReader {
         leave(outerEnd);
     }
 
-    /** Reads a string; null if it is not UTF-8. */
+    /** Reads a string, or returns null if it is not valid UTF-8. */
     @Nullable
     String readText() throws WireFormatException {
         textEnd = readEnd();
@@ -110,7 +114,7 @@ public final class WireReader {
         return bits >= 0 ? pool.get(bytes, textStart, textEnd) : Utf8.decode(bytes, textStart, textEnd);
     }
 
-    /** The string that was read last, as error texts show it. */
+    /** Returns the most recently read string, quoted for error messages. */
     String quotedText() {
         return GoQuote.quote(bytes, textStart, textEnd);
     }
@@ -128,7 +132,7 @@ public final class WireReader {
             if (next >= 0) {
                 return value;
             }
-            // The tenth byte has room for one bit.
+            // The tenth byte may carry only one bit.
             if (shift == 56 && position < end && (bytes[position] & 0xFE) != 0) {
                 break;
             }
@@ -136,13 +140,13 @@ public final class WireReader {
         throw new WireFormatException();
     }
 
-    /** Reads a varint whose lowest bit is the sign. */
+    /** Reads a ZigZag-encoded 64-bit integer. */
     long readSigned() throws WireFormatException {
         long value = readVarint();
         return (value >>> 1) ^ -(value & 1);
     }
 
-    /** As {@link #readSigned}, of a field of 32 bits: upper ones are dropped. */
+    /** Reads a ZigZag-encoded 32-bit integer, and discards any higher bits. */
     int readSigned32() throws WireFormatException {
         int value = (int) readVarint();
         return (value >>> 1) ^ -(value & 1);
@@ -157,7 +161,7 @@ public final class WireReader {
         return start;
     }
 
-    /** Reads a length; the position where what is so long will end. */
+    /** Reads a length prefix, and returns the offset at which the delimited content ends. */
     private int readEnd() throws WireFormatException {
         long length = readVarint();
         if (length < 0 || length > end - position) {

@@ -11,14 +11,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses lines that begin with {@code #}: HELP and TYPE of a family. Other comments are skipped.
+ * Parses HELP and TYPE lines in text format 0.0.4, and skips other comments.
  *
- * <p>A help text that is not UTF-8 is refused; the Pushgateway exposes it, and no scraper can read it.
+ * <p>A help string that is not valid UTF-8 is rejected. The Pushgateway exposes such a string, which scrapers then
+ * cannot read.
  */
 public final class CommentLine {
     /**
-     * These lines are most of a usual body, and the same in each push of a job. The cache saves about 4 µs for ten families. The meaning of
-     * a line depends on the rules for names.
+     * Caches parsed HELP and TYPE lines, which make up most of a typical body and repeat in every push of a job. This
+     * saves about 4 µs per ten families. Each set of name rules has its own cache, because the rules affect parsing.
      */
     private static final Map<NameRules, BytesCache<Declaration>> KNOWN_LINES =
             Map.of(NameRules.LEGACY, new BytesCache<>(), NameRules.UTF8, new BytesCache<>());
@@ -28,7 +29,7 @@ public final class CommentLine {
     private final TextFamilies families;
     private final BytesCache<Declaration> knownLines;
 
-    /** What a valid line declares: a HELP text or a type. */
+    /** A parsed HELP or TYPE line. Exactly one of {@code help} and {@code type} is set. */
     private record Declaration(
             String name, @Nullable String help, @Nullable MetricType type) {}
 
@@ -39,7 +40,7 @@ public final class CommentLine {
         this.knownLines = Objects.requireNonNull(KNOWN_LINES.get(rules));
     }
 
-    /** Parses a line, or the part of it that has a meaning. */
+    /** Reads a comment line and applies any HELP or TYPE declaration. May stop before the end of the line. */
     void read() throws MalformedPushException {
         Declaration known = scanner.findLine(knownLines);
         if (known == null || !apply(known)) {
@@ -47,7 +48,10 @@ public final class CommentLine {
         }
     }
 
-    /** Returns false if the line contradicts an earlier one. It is then parsed, so that the error has its column. */
+    /**
+     * Applies a cached declaration, or returns false if it conflicts with an earlier line. The caller then parses the
+     * line, so that the error includes a column.
+     */
     private boolean apply(Declaration line) {
         strings.expectMetricName(line.name);
         TextFamilyBuilder family = families.of(line.name);
@@ -75,7 +79,10 @@ public final class CommentLine {
         }
     }
 
-    /** It would be skipped as a comment, without an error. */
+    /**
+     * Returns whether a token is HELP or TYPE next to non-ASCII whitespace. The line would otherwise be silently
+     * skipped as a comment.
+     */
     private static boolean isKeywordWithAnotherBlank(Token keyword) {
         String text = keyword.isAscii() ? null : keyword.text();
         return text != null && text.matches("\\h*(HELP|TYPE)(\\h.*)?");
@@ -109,7 +116,10 @@ public final class CommentLine {
         }
     }
 
-    /** The first one counts: shell loops repeat it before each sample, and some clients vary it. */
+    /**
+     * Reads a help string, unless the family already has one. Shell loops repeat the HELP line before each sample, and
+     * some clients vary it.
+     */
     private void readHelp(String name, TextFamilyBuilder family) throws MalformedPushException {
         if (!family.hasHelp()) {
             String help = strings.readHelp(family.name());
@@ -139,7 +149,10 @@ public final class CommentLine {
         scanner.keepLine(knownLines, new Declaration(name, null, type));
     }
 
-    /** Returns false if the family has a type that contradicts this one. */
+    /**
+     * Sets a family's type, or requests a reparse if the type changes the meaning of earlier samples. Returns false if
+     * the family has a conflicting type.
+     */
     private boolean declare(TextFamilyBuilder family, MetricType type) {
         if (family.isTypeLate(type) || (!family.hasSamples() && families.hasPartsOf(family.name(), type))) {
             families.readAgain();
@@ -160,7 +173,7 @@ public final class CommentLine {
             case "gauge" -> MetricType.GAUGE;
             case "summary" -> MetricType.SUMMARY;
             case "untyped", "unknown" -> MetricType.UNTYPED;
-            case "info", "stateset" -> MetricType.GAUGE; // of OpenMetrics
+            case "info", "stateset" -> MetricType.GAUGE; // OpenMetrics types
             case "histogram" -> MetricType.HISTOGRAM;
             case "gauge_histogram", "gaugehistogram" -> MetricType.GAUGE_HISTOGRAM;
             default -> null;

@@ -12,10 +12,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The samples of a summary or histogram. Those with the same labels form one metric.
+ * Collects the samples of a summary or histogram family. Samples with the same labels, apart from {@code le} or
+ * {@code quantile}, form one metric.
  *
- * <p>The Pushgateway accepts duplicate buckets or quantiles, and counts that are not numbers; scrapers then fail. Here
- * such a push is refused.
+ * <p>Duplicate buckets, duplicate quantiles and NaN counts are rejected. The Pushgateway accepts them, which makes
+ * scrapes fail.
  */
 abstract sealed class CompositeSamples implements FamilySamples permits SummarySamples, HistogramSamples {
     private final String separator;
@@ -31,13 +32,13 @@ abstract sealed class CompositeSamples implements FamilySamples permits SummaryS
         this.where = where;
     }
 
-    /** Checks a total count. */
+    /** Validates the value of a {@code _count} sample. */
     abstract void checkCount(double count) throws MalformedPushException;
 
-    /** Checks the value of a bucket or quantile. */
+    /** Validates the value of a bucket or quantile sample. */
     abstract void checkValue(double value) throws MalformedPushException;
 
-    /** The metric without its labels. */
+    /** Converts a metric to its protobuf message, without labels. */
     abstract Metric toMessage(MetricBuilder metric);
 
     @Override
@@ -57,7 +58,8 @@ abstract sealed class CompositeSamples implements FamilySamples permits SummaryS
                 metric.setCount(value);
             }
             case VALUE -> {
-                // A sample without separator has no value, but creates a metric, as in the Pushgateway.
+                // As in the Pushgateway, a sample without an le or quantile label creates the metric, but its value is
+                // ignored.
                 if (!Double.isNaN(bound)) {
                     checkValue(value);
                     addValue(metric, bound, value);
@@ -73,7 +75,7 @@ abstract sealed class CompositeSamples implements FamilySamples permits SummaryS
         }
     }
 
-    /** Checks a number that must not be negative. */
+    /** Rejects an observation count that is negative or NaN. */
     final void checkPopulation(String what, double population) throws MalformedPushException {
         if (population < 0) {
             throw error("negative " + what);

@@ -5,14 +5,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Characters that look like others, or are invisible, and occur in text that was copied from a web page or a document. */
+/**
+ * Provides error hints for invisible and look-alike Unicode characters, which occur in text copied from a web page or
+ * document.
+ */
 final class ConfusableCharacters {
     private static final int BYTES_MAX = 3;
     private static final String BLANK = "a space";
     private static final String QUOTE = "a plain double quote";
     private static final String MINUS = "a plain minus sign";
 
-    /** The replacement for each character. */
+    /** Maps each confusable character to a description of its replacement. */
     private static final Map<Character, String> MEANT = Map.ofEntries(
             Map.entry('\u00A0', BLANK),
             Map.entry('\u2002', BLANK),
@@ -34,7 +37,7 @@ final class ConfusableCharacters {
 
     private ConfusableCharacters() {}
 
-    /** The hint if there is such a character at a position. */
+    /** Returns a hint if a confusable character starts at the given byte offset. */
     static Optional<String> at(byte[] text, int place, int end) {
         int length = Math.min(BYTES_MAX, end - place);
         if (length < 2 || text[place] >= 0) {
@@ -43,7 +46,7 @@ final class ConfusableCharacters {
         return in(new String(text, place, length, StandardCharsets.UTF_8).substring(0, 1));
     }
 
-    /** The hint for the first such character in a text. */
+    /** Returns a hint for the first confusable character in a string, if any. */
     static Optional<String> in(String text) {
         return text.chars()
                 .mapToObj(c -> (char) c)

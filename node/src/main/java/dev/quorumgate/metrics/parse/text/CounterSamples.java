@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The samples of a counter in OpenMetrics: a total, perhaps with an exemplar, and when it began. */
+/**
+ * Collects the samples of an OpenMetrics counter family. Each counter has a {@code _total} value, an optional exemplar
+ * and an optional {@code _created} timestamp.
+ */
 public final class CounterSamples implements FamilySamples {
     private final String name;
     private final TextScanner where;

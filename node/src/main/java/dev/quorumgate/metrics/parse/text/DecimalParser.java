@@ -3,21 +3,21 @@ package dev.quorumgate.metrics.parse.text;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Parses the floats of the text format: those that Go's {@code strconv.ParseFloat} accepts, except hexadecimal numbers and underscores, and
- * also {@code -nan}. {@link Double#parseDouble} is not enough: it accepts {@code 1f}, {@code 0x1p3} and blanks, converts {@code 1e999} to
- * infinity, and does not know {@code inf}.
+ * Parses floats in the text format. Accepts {@code -nan} and the syntax of Go's {@code strconv.ParseFloat}, except for
+ * hexadecimal numbers and underscores. {@link Double#parseDouble} alone is unsuitable: it accepts {@code 1f},
+ * {@code 0x1p3} and whitespace, converts {@code 1e999} to infinity, and rejects {@code inf}.
  */
 final class DecimalParser {
-    /** A number with so many digits is below 2^53, and so exactly a double. */
+    /** An integer with at most this many digits is below 2^53, so a double represents it exactly. */
     private static final int EXACT_DIGITS_MAX = 15;
 
-    /** Powers of ten that are exactly doubles: one multiplication or division by them rounds only once. */
+    /** The powers of ten that a double represents exactly. Multiplying or dividing by them rounds only once. */
     private static final double[] EXACT_POWERS = {
         1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19,
         1e20, 1e21, 1e22
     };
 
-    /** Larger exponents count as this one, which no number of digits can compensate. */
+    /** The value at which exponents saturate. No mantissa is long enough to offset an exponent this large. */
     private static final int EXPONENT_END = 1_000_000_000;
 
     private final byte[] token;
@@ -33,9 +33,9 @@ final class DecimalParser {
     }
 
     /**
-     * The number in {@code token} from {@code from} up to {@code to}, rounded correctly. Too small a number is zero.
+     * Parses a byte range as a correctly rounded double. Underflow yields zero.
      *
-     * @throws NotAFloatException if it is none, or too large for a double
+     * @throws NotAFloatException if the range is not a number, or overflows a double
      */
     static double parse(byte[] token, int from, int to) throws NotAFloatException {
         return new DecimalParser(token, from, to).parse();
@@ -105,7 +105,7 @@ final class DecimalParser {
         return negative ? -exponent : exponent;
     }
 
-    /** Called only for valid decimals, so it does not matter that the JDK accepts more. */
+    /** Parses the magnitude with the JDK. The syntax has already been validated, so the JDK's leniency is harmless. */
     private double parseAnyDecimal() throws NotAFloatException {
         double value = Double.parseDouble(new String(token, from, to - from, StandardCharsets.ISO_8859_1));
         if (Double.isInfinite(value)) {
@@ -114,7 +114,9 @@ final class DecimalParser {
         return Math.abs(value);
     }
 
-    /** C and awk print 0/0 with a sign, which is ignored. */
+    /**
+     * Parses {@code inf}, {@code infinity} or {@code nan}. NaN may follow a sign, because C and awk print 0/0 with one.
+     */
     private double parseWord() throws NotAFloatException {
         if (rest("inf") || rest("infinity")) {
             return Double.POSITIVE_INFINITY;
@@ -125,13 +127,13 @@ final class DecimalParser {
         throw new NotAFloatException();
     }
 
-    /** Whether what is left is this word, in any case. */
+    /** Returns whether the remaining input equals a lowercase word, ignoring case. */
     private boolean rest(String word) {
         if (to - position != word.length()) {
             return false;
         }
         for (int i = 0; i < word.length(); i++) {
-            // Setting this bit makes an upper-case letter lower-case, and nothing else a letter.
+            // Setting bit 0x20 lowercases an ASCII letter, and never turns a non-letter into a letter.
             if ((token[position + i] | 0x20) != word.charAt(i)) {
                 return false;
             }

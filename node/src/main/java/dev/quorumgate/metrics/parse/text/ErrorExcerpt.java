@@ -3,8 +3,8 @@ package dev.quorumgate.metrics.parse.text;
 import dev.quorumgate.metrics.format.GoQuote;
 
 /**
- * Shows the part of a line around a mistake: one line with the text, and one with a caret below the position. Unprintable characters are
- * escaped, and long lines are cut off.
+ * Formats the input around a parse error as two lines: the excerpt, and a caret below the error position. Unprintable
+ * characters are escaped, and long lines are truncated.
  */
 final class ErrorExcerpt {
     private static final int BEFORE_MAX = 70;
@@ -14,10 +14,10 @@ final class ErrorExcerpt {
     private ErrorExcerpt() {}
 
     /**
-     * Creates the two lines.
+     * Returns the excerpt and the caret line for an error at a byte offset.
      *
-     * @param line its number, from 1
-     * @param end where the text ends
+     * @param end the number of valid bytes in {@code text}
+     * @param line the 1-based line number
      */
     static String of(byte[] text, int end, int line, int place) {
         int start = place;
@@ -38,10 +38,12 @@ final class ErrorExcerpt {
         return prefix + shown + head(behind) + "\n" + " ".repeat(prefix.length() + width(shown)) + "^";
     }
 
-    /** Appends a character, or a byte that is part of none; how many bytes it took. */
+    /**
+     * Appends the next character or invalid UTF-8 byte, escaped if necessary, and returns the number of bytes consumed.
+     */
     private static int appendAt(StringBuilder out, byte[] text, int at, int end) {
         if (out.length() > 4 * BEFORE_MAX) {
-            out.delete(0, out.length() - BEFORE_MAX - 1); // a line may have megabytes
+            out.delete(0, out.length() - BEFORE_MAX - 1); // a line may be megabytes long
         }
         return GoQuote.appendAt(out, text, at, end);
     }

@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Hints for mistakes that people make, most of them in a shell. A hint is the last line of an error message. */
+/**
+ * Hints for common errors in push bodies, most of which originate in shell scripts. A hint is the last line of an error
+ * message.
+ */
 public final class ErrorHints {
     private static final String DATA_BINARY = "curl -d drops the line feeds of a file, --data-binary keeps them";
 
@@ -32,7 +35,7 @@ public final class ErrorHints {
     public static final String HALF_PROTOBUF = "it was read as text; protobuf needs Content-Type: "
             + "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
-    /** Digits in groups, as in 1,234,567.8, 1.234,5, 1'234 or the Indian 12,34,567. */
+    /** Matches a number with thousands separators, such as 1,234,567.8, 1.234,5, 1'234 or the Indian 12,34,567. */
     private static final Pattern GROUPED =
             Pattern.compile("[+-]?[1-9][0-9]{0,2}(?<separator>[,.'_\u2019\u00A0\u2009\u202F])"
                     + "([0-9]{2,3}\\k<separator>)*[0-9]{3}((?!\\k<separator>)[.,][0-9]+)?");
@@ -42,9 +45,9 @@ public final class ErrorHints {
     private ErrorHints() {}
 
     /**
-     * The hint for a token that should be a number and is not one.
+     * Returns a hint for a token that is not a valid number.
      *
-     * @param isOnlyLine whether the body is a single line without a line feed
+     * @param isOnlyLine true if the body is a single line without a line feed
      */
     static String insteadOfNumber(String token, boolean isOnlyLine) {
         if (token.isEmpty()) {
@@ -68,7 +71,7 @@ public final class ErrorHints {
             return "are these several lines in one? " + DATA_BINARY;
         }
         if (first > '\u007F' && Character.isLetter(first)) {
-            return PLAIN_NAMES; // the name ended there
+            return PLAIN_NAMES; // this letter cut the name short
         }
         if (first == '{' || first == '_' || Character.isLetter(first) || token.matches("[+-]?[0-9].*")) {
             return "values are decimal numbers such as 1, 0.5, 1e3, NaN, +Inf, -Inf, without a unit";
@@ -76,7 +79,10 @@ public final class ErrorHints {
         return PLAIN_NAMES;
     }
 
-    /** A comma means different things in different countries, and the wrong advice would change the value a thousandfold. */
+    /**
+     * Returns a hint if a number has thousands separators or a decimal comma. An ambiguous comma gets both readings,
+     * because the wrong advice would change the value by a factor of 1,000.
+     */
     private static Optional<String> aboutSeparators(String token) {
         if (token.length() > NUMBER_LENGTH_MAX) {
             return Optional.empty();
@@ -95,7 +101,7 @@ public final class ErrorHints {
                 : Optional.empty();
     }
 
-    /** The hint for a line that does not begin with a name. */
+    /** Returns a hint for a line that does not start with a metric name. */
     static String insteadOfName(byte[] body, int at, int end) {
         if (startsWith(body, at, end, '-', 'e', ' ') || startsWith(body, at, end, '-', 'e', 'n', ' ')) {
             return "-e is part of the body, since echo takes no options in sh; use printf 'NAME VALUE\\n'";
@@ -109,7 +115,7 @@ public final class ErrorHints {
         return "a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE; comments start with #";
     }
 
-    /** The hint for this byte after a name in braces. */
+    /** Returns a hint for an unexpected byte after a metric name in braces, or an empty string if no hint applies. */
     static String afterName(byte next) {
         return next == ':' ? "this looks like JSON; a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE" : "";
     }

@@ -8,27 +8,30 @@ import java.util.List;
 
 /** Collects the samples of one family into metrics. */
 public sealed interface FamilySamples permits PlainSamples, CounterSamples, CompositeSamples {
-    /** The label that distinguishes the values of one metric, {@code le} or {@code quantile}; empty if there is none. */
+    /**
+     * Returns the name of the label that holds a sample's bound: {@code le} for histograms, {@code quantile} for
+     * summaries, and otherwise an empty string.
+     */
     String separator();
 
     /**
-     * Adds a sample.
+     * Adds a sample to the metric with the given labels.
      *
-     * @param labels its labels without the separator; the list may change afterwards
-     * @param bound the number that is the separator's value; NaN if it has no separator
+     * @param labels the sample's labels, without the bucket or quantile label; the caller may reuse the list
+     * @param bound the value of the bucket or quantile label, or NaN if the sample has none
      */
     void add(SamplePart part, List<Label> labels, double bound, double value) throws MalformedPushException;
 
-    /** Sets the timestamp of the last sample. */
+    /** Sets the timestamp of the most recently added sample. */
     void setTimestamp(String timestamp);
 
-    /** Adds an exemplar to the last sample, which is that of a counter or bucket. */
+    /** Attaches an exemplar to the most recently added sample, which must be a counter value or a bucket. */
     void attach(Exemplar exemplar);
 
     /**
-     * The metrics, in the order in which they appeared.
+     * Returns the collected metrics in input order.
      *
-     * @throws MalformedPushException if one of them is incomplete
+     * @throws MalformedPushException if a metric is incomplete
      */
     List<PushedMetric> metrics() throws MalformedPushException;
 }

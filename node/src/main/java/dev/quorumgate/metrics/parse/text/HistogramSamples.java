@@ -7,7 +7,7 @@ import dev.quorumgate.proto.client.Exemplar;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
 
-/** The samples of a histogram or gauge histogram. */
+/** Collects the samples of a histogram or gauge histogram family. */
 public final class HistogramSamples extends CompositeSamples {
     public HistogramSamples(String name, TextScanner where) {
         super("le", "histogram", name, where);
@@ -58,14 +58,14 @@ public final class HistogramSamples extends CompositeSamples {
     }
 
     private static void addFloatCounts(MetricBuilder metric, Histogram.Builder histogram) {
-        // A missing one becomes zero with the others, as in the Pushgateway.
+        // A missing count becomes zero, as in the Pushgateway.
         histogram.setSampleCountFloat(withoutSign(metric.count()));
         for (int i = 0; i < metric.size(); i++) {
             histogram.addBucket(bucket(metric, i).setCumulativeCountFloat(withoutSign(metric.value(i))));
         }
     }
 
-    /** A count, zero or more; of -0, which is 0 among integers, 0. */
+    /** Converts a count of -0 to 0, for consistency with integer counts. */
     private static double withoutSign(double count) {
         return Math.abs(count);
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A summary or histogram while its lines are parsed. Of repeated sums and counts, the last one counts. */
+/** Accumulates one summary or histogram during parsing. If the sum or count is repeated, the last value wins. */
 final class MetricBuilder {
     private static final double[] NONE = {};
 
@@ -25,7 +25,7 @@ final class MetricBuilder {
     private Optional<String> timestamp = Optional.empty();
     private @Nullable Timestamp created;
 
-    /** By the index of their buckets; null as long as there are none. */
+    /** The exemplars by bucket index, or null until the first is attached. */
     private @Nullable Map<Integer, Exemplar> exemplars;
 
     MetricBuilder(List<Label> labels) {
@@ -36,7 +36,7 @@ final class MetricBuilder {
         return labels;
     }
 
-    /** Adds a bucket or quantile; returns false if it exists already. */
+    /** Adds a bucket or quantile, or returns false if its bound is a duplicate. */
     boolean addValue(double bound, double value) {
         if (!bounds.add(bound)) {
             return false;
@@ -49,7 +49,7 @@ final class MetricBuilder {
         return true;
     }
 
-    /** How many buckets or quantiles there are. */
+    /** Returns the number of buckets or quantiles. */
     int size() {
         return bounds.size();
     }
@@ -92,13 +92,12 @@ final class MetricBuilder {
         created = UnixSeconds.ofSeconds(seconds);
     }
 
-    /** The created timestamp; null if there is none. */
     @Nullable
     Timestamp created() {
         return created;
     }
 
-    /** Gives an exemplar to the bucket that was added last. */
+    /** Attaches an exemplar to the most recently added bucket. */
     void attach(Exemplar exemplar) {
         if (exemplars == null) {
             exemplars = new HashMap<>();
@@ -106,7 +105,7 @@ final class MetricBuilder {
         exemplars.put(size() - 1, exemplar);
     }
 
-    /** The exemplar of a bucket; null if it has none. */
+    /** Returns a bucket's exemplar, or null if the bucket has none. */
     @Nullable
     Exemplar exemplar(int index) {
         return exemplars == null ? null : exemplars.get(index);

@@ -9,22 +9,24 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics of one family that have several lines, by their labels in any order. */
+/**
+ * Indexes a family's metrics by label set, ignoring label order, so that all sample lines of a metric reach the same
+ * builder.
+ */
 public final class MetricsByLabels<M> {
     private final Function<List<Label>, M> create;
     private final Map<LabelSet, M> metrics = new LinkedHashMap<>();
 
-    /** Lines of one metric mostly follow each other. */
+    /** The labels of the last lookup, cached because the lines of a metric are usually consecutive. */
     private List<Label> lastLabels = List.of();
 
     private @Nullable M last;
 
-    /** Creates an empty map; {@code create} makes a metric for its labels. */
     MetricsByLabels(Function<List<Label>, M> create) {
         this.create = create;
     }
 
-    /** The metric with these labels; a new one if there is none. The list may change afterwards. */
+    /** Returns the metric with the given labels, and creates it if necessary. The caller may reuse the list. */
     M of(List<Label> labels) {
         if (last != null && labels.equals(lastLabels)) {
             return last;
@@ -34,7 +36,7 @@ public final class MetricsByLabels<M> {
         return last;
     }
 
-    /** The metric that was returned last. */
+    /** Returns the metric of the most recent lookup. */
     M last() {
         if (last == null) {
             throw new IllegalStateException("there is no metric yet");
@@ -42,7 +44,7 @@ public final class MetricsByLabels<M> {
         return last;
     }
 
-    /** All metrics in the order in which they appeared. */
+    /** Returns all metrics in insertion order. */
     Collection<M> all() {
         return metrics.values();
     }

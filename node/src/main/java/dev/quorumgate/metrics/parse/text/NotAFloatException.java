@@ -1,6 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
-/** A token is not a float. It has no message, because the caller knows the token. */
+/** Thrown if a token is not a valid float. Has no message, because the caller knows the token. */
 final class NotAFloatException extends Exception {
     private static final long serialVersionUID = 1L;
 

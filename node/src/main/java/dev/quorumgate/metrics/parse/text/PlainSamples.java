@@ -12,7 +12,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** The samples of a gauge or untyped family, or of a counter in text 0.0.4: each is a metric. */
+/**
+ * Collects the samples of a family in which each sample is a complete metric: gauges, untyped metrics, and counters in
+ * text format 0.0.4.
+ */
 public final class PlainSamples implements FamilySamples {
     private static final VarHandle DOUBLE =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
@@ -34,7 +37,7 @@ public final class PlainSamples implements FamilySamples {
 
     @Override
     public void add(SamplePart part, List<Label> labels, double bound, double value) {
-        // Written by hand: it is what most of any body consists of.
+        // Encoded without a protobuf builder, because these samples make up most of a body.
         byte[] bytes = new byte[2 + VALUE_SIZE];
         bytes[0] = tag;
         bytes[1] = VALUE_SIZE;

@@ -3,11 +3,11 @@ package dev.quorumgate.metrics.parse.text;
 import dev.quorumgate.metrics.format.MalformedPushException;
 
 /**
- * The families of a text that is being read.
+ * Resolves sample names to metric families while a text or OpenMetrics body is parsed.
  *
- * @param <F> the kind of family
+ * @param <F> the format's family builder
  */
 public interface SampleFamilies<F extends SampleFamily> {
-    /** The family that samples of this name belong to; a new one if there is none. */
+    /** Returns the family that a sample name belongs to, and creates the family if necessary. */
     F of(String sampleName) throws MalformedPushException;
 }

@@ -2,13 +2,16 @@ package dev.quorumgate.metrics.parse.text;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 
-/** A family of a text that is being read, as its sample lines see it. */
+/** A metric family under construction, to which the text and OpenMetrics parsers add samples. */
 public interface SampleFamily {
     String name();
 
-    /** Which part of a metric a sample of this name holds; the name is one that led to this family. */
+    /**
+     * Returns the metric component, such as the sum or count, that a sample name denotes. The name must belong to this
+     * family.
+     */
     SamplePart partOf(String sampleName) throws MalformedPushException;
 
-    /** Where its samples go. */
+    /** Returns the collector for this family's samples. */
     FamilySamples samples();
 }

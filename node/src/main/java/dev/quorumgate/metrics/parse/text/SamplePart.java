@@ -1,12 +1,12 @@
 package dev.quorumgate.metrics.parse.text;
 
-/** Which part of a metric a sample line holds. */
+/** The component of a metric that a sample line provides, as indicated by the suffix of the sample name. */
 public enum SamplePart {
-    /** The value, or that of one quantile or bucket. */
+    /** The value of a scalar metric, a quantile or a bucket. */
     VALUE,
     SUM,
     COUNT,
-    /** When the metric began to count. OpenMetrics only. */
+    /** The time at which the metric started counting. OpenMetrics only. */
     CREATED;
 
     public static final String SUM_SUFFIX = "_sum";

@@ -11,13 +11,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the part of a sample line before the value, in text 0.0.4 and in OpenMetrics: the metric name, before or inside the braces, and
- * the labels. One object parses all lines; its results are valid until the next line.
+ * Parses the metric name and labels of a sample line, in text format 0.0.4 and OpenMetrics. The name may be before or
+ * inside the braces. An instance is reused for all lines, so its results are valid only until the next line is read.
  *
- * <p>A line without a name is refused; the Pushgateway adds it to the family before.
+ * <p>A line without a name is rejected, whereas the Pushgateway adds it to the previous family.
  */
 public final class SeriesParser<F extends SampleFamily> {
-    /** More labels than this are looked up in a set, so that a line with many labels does not take quadratic time. */
+    /** The label count from which duplicates are detected with a set, to avoid quadratic time. */
     private static final int FEW_LABELS = 16;
 
     private final TextScanner scanner;
@@ -37,7 +37,7 @@ public final class SeriesParser<F extends SampleFamily> {
         this.families = families;
     }
 
-    /** Parses up to the value, and returns the family of the sample. */
+    /** Reads the metric name and labels, and returns the sample's family. */
     public F read() throws MalformedPushException {
         labels.clear();
         manyNames.clear();
@@ -61,12 +61,15 @@ public final class SeriesParser<F extends SampleFamily> {
         return family;
     }
 
-    /** The labels without the {@linkplain FamilySamples#separator separator}. */
+    /** Returns the sample's labels, without a histogram's {@code le} or a summary's {@code quantile} label. */
     public List<Label> labels() {
         return labels;
     }
 
-    /** The number in the separator; NaN if there is none. */
+    /**
+     * Returns the value of a histogram's {@code le} or a summary's {@code quantile} label, or NaN if the label is
+     * absent.
+     */
     public double bound() {
         return bound;
     }
@@ -103,7 +106,10 @@ public final class SeriesParser<F extends SampleFamily> {
         scanner.skipBlanks();
     }
 
-    /** Uses a token as the metric name. A label before it may turn out to be the separator. */
+    /**
+     * Uses a token inside the braces as the metric name. Only then is the type known, so an earlier {@code le} or
+     * {@code quantile} label may become the bound.
+     */
     private void readNameInside(Token token) throws MalformedPushException {
         if (family != null) {
             throw scanner.error("multiple metric names for metric " + quotedName());
@@ -121,7 +127,7 @@ public final class SeriesParser<F extends SampleFamily> {
         }
     }
 
-    /** Parses the value of a label, up to the comma or brace after it. */
+    /** Reads a label's value, and stops at the following comma or closing brace. */
     private void readLabel(Token nameToken) throws MalformedPushException {
         if (nameToken.is("__name__")) {
             throw scanner.error(

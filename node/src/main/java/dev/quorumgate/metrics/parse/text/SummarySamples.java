@@ -6,7 +6,7 @@ import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.Quantile;
 import dev.quorumgate.proto.client.Summary;
 
-/** The samples of a summary. */
+/** Collects the samples of a summary family. */
 public final class SummarySamples extends CompositeSamples {
     public SummarySamples(String name, TextScanner where) {
         super("quantile", "summary", name, where);

@@ -11,27 +11,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The families of a body in text 0.0.4 while it is parsed, by the names of their samples.
+ * Collects the metric families of a body in text format 0.0.4 during parsing, indexed by sample name.
  *
- * <p>As in the Pushgateway, a sample belongs to the family with exactly its name. If there is none, {@code x_sum} and
+ * <p>As in the Pushgateway, a sample belongs to the family with exactly its name. Failing that, {@code x_sum} and
  * {@code x_count} belong to a summary or histogram {@code x}, and {@code x_bucket} to a histogram {@code x}.
  */
 final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
     private final TextScanner where;
     private final List<TextFamilyBuilder> inOrder = new ArrayList<>();
 
-    /** A summary or histogram is here under the names of its parts as well, once these have occurred. */
+    /** The families by name. A summary or histogram is also indexed under each suffixed sample name seen so far. */
     private final Map<String, TextFamilyBuilder> bySampleName = new HashMap<>();
 
     private boolean mustBeReadAgain;
 
-    /** @param types that are known from TYPE lines, wherever these are */
+    /**
+     * Creates the collection.
+     *
+     * @param types the family types that an earlier pass found in TYPE lines, or empty on the first pass
+     */
     TextFamilies(TextScanner where, Map<String, MetricType> types) {
         this.where = where;
         types.forEach((name, type) -> of(name).declareType(type));
     }
 
-    /** Has the body parsed again, with the types known before the samples. */
+    /** Requests another pass over the body, in which all types are known before any sample is read. */
     void readAgain() {
         mustBeReadAgain = true;
     }
@@ -40,7 +44,9 @@ final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
         return mustBeReadAgain;
     }
 
-    /** Whether earlier samples turn out to be parts of a summary or histogram of this name. */
+    /**
+     * Returns whether earlier untyped samples are really the sum, count or buckets of the given summary or histogram.
+     */
     boolean hasPartsOf(String name, MetricType type) {
         return (type.hasSumAndCount()
                         && (isPart(name + SamplePart.SUM_SUFFIX) || isPart(name + SamplePart.COUNT_SUFFIX)))
@@ -55,7 +61,7 @@ final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
                 && family.type() == MetricType.UNTYPED;
     }
 
-    /** The declared types. */
+    /** Returns the declared type of each family, by name. */
     Map<String, MetricType> types() {
         Map<String, MetricType> types = new LinkedHashMap<>();
         inOrder.forEach(family -> types.put(family.name(), family.type()));
@@ -76,7 +82,7 @@ final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
         return family;
     }
 
-    /** The families that have samples, in the order in which they appeared. */
+    /** Returns the families that have samples, in input order. */
     List<PushedFamily> close() throws MalformedPushException {
         List<PushedFamily> families = new ArrayList<>(inOrder.size());
         for (TextFamilyBuilder family : inOrder) {

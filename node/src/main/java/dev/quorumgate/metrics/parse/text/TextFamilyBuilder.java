@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A family in text 0.0.4 while its lines are parsed. */
+/** Collects the metadata and samples of one family in text format 0.0.4 during parsing. */
 public final class TextFamilyBuilder implements SampleFamily {
     private final String name;
     private final TextScanner where;
@@ -46,22 +46,22 @@ public final class TextFamilyBuilder implements SampleFamily {
         help = text;
     }
 
-    /** The declared type, or untyped. */
+    /** Returns the declared type, or untyped if no type has been declared. */
     MetricType type() {
         return type;
     }
 
-    /** Whether a TYPE line may declare this type: it must agree with those before it. */
+    /** Returns whether a declared type is compatible with the family's earlier TYPE lines. */
     boolean mayBe(MetricType declared) {
         return type.fits(declared) || type == MetricType.UNTYPED;
     }
 
-    /** Whether this type would have given the samples above another meaning. */
+    /** Returns whether a type declaration changes the meaning of samples that were already parsed as untyped. */
     boolean isTypeLate(MetricType declared) {
         return type == MetricType.UNTYPED && hasSamples() && !declared.isPlain();
     }
 
-    /** Sets the type of a TYPE line, which {@link #mayBe}. Untyped changes nothing. */
+    /** Applies a TYPE line, whose type must satisfy {@link #mayBe}. Declaring the family untyped has no effect. */
     void declareType(MetricType declared) {
         type = declared == MetricType.UNTYPED ? type : declared;
     }
@@ -70,7 +70,7 @@ public final class TextFamilyBuilder implements SampleFamily {
         return samples != null;
     }
 
-    /** After the first call the type of the samples is fixed. */
+    /** Returns the sample collector. The first call creates the collector for the type declared so far. */
     @Override
     public FamilySamples samples() {
         if (samples == null) {

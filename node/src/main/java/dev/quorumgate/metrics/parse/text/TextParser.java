@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Parses a push in the text format 0.0.4, as the Pushgateway does. Takes time and memory in proportion to the body, whatever it contains.
+ * Parses a push in Prometheus text format 0.0.4. Time and memory are linear in the body size for any input.
  *
- * <p>{@link CommentLine} and {@link SeriesParser} parse parts of the lines. {@code docs/differences.md} lists where the
- * result differs from that of the Pushgateway.
+ * <p>{@link CommentLine} parses comments, and {@link SeriesParser} parses names and labels. {@code docs/differences.md}
+ * lists the differences from the Pushgateway's parser.
  */
 public final class TextParser {
     private final TextScanner scanner;
@@ -22,7 +22,11 @@ public final class TextParser {
     private final SeriesParser<TextFamilyBuilder> series;
     private final CommentLine comment;
 
-    /** @param types that are known from TYPE lines, wherever these are */
+    /**
+     * Creates a parser for one pass over the body.
+     *
+     * @param types the family types that an earlier pass found in TYPE lines, or empty if unknown
+     */
     private TextParser(byte[] body, int length, NameRules rules, ParserMemory memory, Map<String, MetricType> types) {
         this.scanner = new TextScanner(body, length, memory);
         this.strings = new TextStrings(scanner, rules);
@@ -32,11 +36,11 @@ public final class TextParser {
     }
 
     /**
-     * Parses a body.
+     * Parses a body in text format 0.0.4.
      *
-     * @param length how many bytes of the array are the body
-     * @return the metric families in the order in which they appear, names unique; those without samples are left out
-     * @throws MalformedPushException at the first mistake, with its line
+     * @param length the number of valid bytes in {@code body}
+     * @return the families that have samples, in input order and with unique names
+     * @throws MalformedPushException at the first error, with its line number
      */
     public static List<PushedFamily> parse(byte[] body, int length, NameRules rules, ParserMemory memory)
             throws MalformedPushException {
@@ -51,7 +55,7 @@ public final class TextParser {
         return parser.families.close();
     }
 
-    /** @param withSamples false for the comments alone */
+    /** Parses all lines, or only the comment lines if {@code withSamples} is false. */
     private void parseLines(boolean withSamples) throws MalformedPushException {
         while (scanner.nextLine()) {
             if (scanner.peek() == '#') {
@@ -71,7 +75,10 @@ public final class TextParser {
         }
     }
 
-    /** Parses a timestamp, for the error message alone: a push with one is refused. */
+    /**
+     * Parses a sample's timestamp. The result is used only in an error message, because pushes with timestamps are
+     * rejected.
+     */
     private String parseTimestamp() throws MalformedPushException {
         scanner.skipBlanks();
         Token token = scanner.readWord();
@@ -86,7 +93,9 @@ public final class TextParser {
         return Long.toString(timestamp.getAsLong());
     }
 
-    /** Refuses a body that is one comment, because its line feeds were lost on the way: nothing would be stored. */
+    /**
+     * Rejects a body that has become a single comment by losing its line feeds. The push would otherwise store nothing.
+     */
     private void requireMore() throws MalformedPushException {
         boolean isWritten = scanner.isOnlyLine() && scanner.hasWrittenLineFeed();
         if (isWritten || scanner.isWholeBody()) {

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a text token by token, and creates errors with the line and column. A line ends with a line feed or with the body. Blanks and a
- * carriage return before that are not part of it. Used by one thread.
+ * Splits a text body into lines and tokens, and creates parse errors with a line and column. A line ends at a line feed
+ * or at the end of the body, and excludes trailing spaces, tabs and carriage returns. Not thread-safe.
  */
 public final class TextScanner {
     private final ParserMemory memory;
@@ -21,14 +21,17 @@ public final class TextScanner {
     private int position;
     private int line;
 
-    /** Where the content of the line begins and ends, and where the line feed or the end of the body is. */
+    /**
+     * The start offset of the current line's trimmed content, which ends at {@code contentEnd}. {@code lineEnd} is the
+     * offset of the line feed, or the end of the body.
+     */
     private int lineStart;
 
     private int contentEnd;
 
     private int lineEnd = -1;
 
-    /** Where the last token begins. */
+    /** The start offset of the most recent token. */
     private int tokenStart;
 
     public TextScanner(byte[] body, int length, ParserMemory memory) {
@@ -41,7 +44,7 @@ public final class TextScanner {
         return memory;
     }
 
-    /** Moves to the first byte of the next line that is not blank; false if there is no further line. */
+    /** Advances to the next line and skips its leading whitespace. Returns false at the end of the body. */
     public boolean nextLine() {
         position = lineEnd + 1;
         line++;
@@ -58,7 +61,7 @@ public final class TextScanner {
         while (contentEnd > position && isPadding(body[contentEnd - 1])) {
             contentEnd--;
         }
-        position += UnicodeText.markLength(body, position, contentEnd); // of a Windows file that was appended
+        position += UnicodeText.markLength(body, position, contentEnd); // BOM of an appended Windows file
         while (position < contentEnd && isBlank(body[position])) {
             position++;
         }
@@ -66,17 +69,20 @@ public final class TextScanner {
         return true;
     }
 
-    /** The value that a cache has for the content of this line; null if there is none. */
+    /** Returns the cached value for the current line's content, or null on a cache miss. */
     <V> @Nullable V findLine(BytesCache<V> cache) {
         return cache.get(body, lineStart, contentEnd);
     }
 
-    /** Stores a value for the content of this line. */
+    /** Caches a value under the current line's content. */
     <V> void keepLine(BytesCache<V> cache, V value) {
         cache.put(body, lineStart, contentEnd, value);
     }
 
-    /** Whether a line feed is written out in the line, as echo leaves it in some shells, and a further line would follow. */
+    /**
+     * Returns whether the line contains a literal {@code \n} followed by what looks like another line. In some shells,
+     * echo does not expand the escape.
+     */
     boolean hasWrittenLineFeed() {
         for (int at = lineStart; at + 2 < contentEnd; at++) {
             if (body[at] == '\\'
@@ -88,7 +94,7 @@ public final class TextScanner {
         return false;
     }
 
-    /** Whether this is the only line. */
+    /** Returns whether the current line is the body's only line, with or without a final line feed. */
     boolean isOnlyLine() {
         return line == 1 && lineEnd + 1 >= end;
     }
@@ -98,17 +104,16 @@ public final class TextScanner {
         return (first == '"' || first == '\'') && contentEnd - lineStart > 2 && body[contentEnd - 1] == first;
     }
 
-    /** Whether the line is all of the body, without a line feed. */
+    /** Returns whether the body is a single line without a final line feed. */
     boolean isWholeBody() {
         return line == 1 && lineEnd == end;
     }
 
-    /** The current byte; a line feed at the end of the line. */
+    /** Returns the current byte without consuming it, or a line feed at the end of the line. */
     public byte peek() {
         return position < contentEnd ? body[position] : (byte) '\n';
     }
 
-    /** Skips the current byte. */
     public void skip() {
         position++;
     }
@@ -127,7 +132,7 @@ public final class TextScanner {
         return position == contentEnd;
     }
 
-    /** Reads up to a blank or line feed. */
+    /** Reads up to the next space, tab or line end. */
     public Token readWord() {
         int from = position;
         int bits = 0;
@@ -138,7 +143,7 @@ public final class TextScanner {
         return tokenFrom(from, bits);
     }
 
-    /** Reads up to the line feed. Backslashes are removed, as by the Pushgateway. */
+    /** Reads the rest of the line and removes backslashes, as the Pushgateway does. */
     public Token readRestOfLine() {
         int from = position;
         int bits = 0;
@@ -162,7 +167,7 @@ public final class TextScanner {
         return token;
     }
 
-    /** Reads a name without quotes; the token is empty if none begins here. */
+    /** Reads an unquoted name. Returns an empty token if no name starts at the current position. */
     Token readPlainName(boolean colonAllowed) {
         int from = position;
         if (NameRules.isStart(peek(), colonAllowed)) {
@@ -175,7 +180,7 @@ public final class TextScanner {
         return tokenFrom(from, 0);
     }
 
-    /** Reads up to the terminator or the line feed, whichever is first, and unescapes the text. */
+    /** Reads and unescapes the input up to the terminator or the end of the line, whichever comes first. */
     Token readEscaped(char terminator) {
         int from = position;
         int bits = 0;
@@ -205,7 +210,10 @@ public final class TextScanner {
         return token;
     }
 
-    /** Whether a backslash stands before something that it cannot escape: then {@code C:\\new\\table} has no line feed in it either. */
+    /**
+     * Returns whether the string contains an invalid escape sequence, which suggests a Windows path. The {@code \n} in
+     * {@code C:\new\table} is then not treated as a line feed.
+     */
     private boolean isPathOfWindows(char terminator) {
         for (int at = position; at < contentEnd && body[at] != terminator; at++) {
             if (body[at] == '\\') {
@@ -219,7 +227,10 @@ public final class TextScanner {
         return false;
     }
 
-    /** What a backslash and the byte behind it mean. Before anything else it is itself, as in paths of Windows; Prometheus reads it so. */
+    /**
+     * Decodes the escape sequence after a backslash. As in Prometheus, a backslash that starts no valid sequence is
+     * literal, which suits Windows paths.
+     */
     private byte readEscaped(boolean isPath) {
         byte meant = switch (peek()) {
             case '\\' -> '\\';
@@ -245,34 +256,34 @@ public final class TextScanner {
         return token;
     }
 
-    /** An error at the current byte. */
+    /** Creates a parse error at the current position. */
     public MalformedPushException error(String message) {
         return error(message, "");
     }
 
-    /** An error at the current byte, and a hint, which may be empty. */
+    /** Creates a parse error at the current position, with a hint that may be empty. */
     public MalformedPushException error(String message, String advice) {
         return errorAt(position, message, advice);
     }
 
-    /** An error whose message ends with the last token. */
+    /** Creates a parse error at the most recent token, which is quoted at the end of the message. */
     public MalformedPushException error(String message, Token offending) {
         return error(message, offending, "");
     }
 
-    /** An error whose message ends with the last token, and a hint. */
+    /** Creates a parse error with a hint at the most recent token, which is quoted at the end of the message. */
     public MalformedPushException error(String message, Token offending, String advice) {
         return errorAt(tokenStart, message + offending.quoted(), advice);
     }
 
-    /** The error if the last token is not a number. */
+    /** Creates the parse error for an invalid number, with a hint about the likely cause. */
     MalformedPushException noNumber(String message, Token offending) {
         String text = offending.text();
         String advice = text == null ? "" : ErrorHints.insteadOfNumber(text, isWholeBody());
         return error(message, offending, hasWrittenLineFeed() ? ErrorHints.WRITTEN_LINE_FEED : advice);
     }
 
-    /** The error if a name is missing. */
+    /** Creates the parse error for a missing metric name, with a hint about the likely cause. */
     MalformedPushException noName(String message) {
         return error(message, ErrorHints.insteadOfName(body, position, contentEnd));
     }
@@ -285,7 +296,7 @@ public final class TextScanner {
                         .orElse(isInQuotes() ? ErrorHints.QUOTED_LINE : advice));
     }
 
-    /** Whether a byte has no meaning at the end of a line. */
+    /** Returns whether a byte is ignored at the end of a line: a space, tab or carriage return. */
     public static boolean isPadding(byte b) {
         return isBlank(b) || b == '\r';
     }

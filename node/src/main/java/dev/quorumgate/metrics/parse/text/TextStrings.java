@@ -7,14 +7,14 @@ import dev.quorumgate.metrics.format.NameRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the elements of lines: names of metrics and labels, label values, help texts and numbers. The syntax of a name is checked first,
- * and then whether the name is allowed.
+ * Reads the elements of text and OpenMetrics lines: metric names, label names, label values, help strings and numbers.
+ * A name is first read as a token, and then validated against the {@link NameRules}.
  */
 public final class TextStrings {
     private final TextScanner scanner;
     private final NameRules rules;
 
-    /** Was checked already. Most lines repeat the name of the line before. */
+    /** The most recently validated metric name, cached because most lines repeat the previous line's name. */
     private @Nullable String lastMetricName;
 
     public TextStrings(TextScanner scanner, NameRules rules) {
@@ -22,17 +22,17 @@ public final class TextStrings {
         this.rules = rules;
     }
 
-    /** Reads a metric name; the token is empty if there is none. */
+    /** Reads a quoted or unquoted metric name. Returns an empty token if the name is missing. */
     public Token readMetricName() throws MalformedPushException {
         return scanner.peek() == '"' ? readQuoted("metric name") : scanner.readPlainName(true);
     }
 
-    /** Reads a label name; the token is empty if there is none. */
+    /** Reads a quoted or unquoted label name. Returns an empty token if the name is missing. */
     public Token readLabelName() throws MalformedPushException {
         return scanner.peek() == '"' ? readQuoted("label name") : scanner.readPlainName(false);
     }
 
-    /** Reads a label value and the blanks before it. */
+    /** Skips whitespace, and reads a quoted label value. */
     public Token readLabelValue() throws MalformedPushException {
         scanner.skipBlanks();
         if (scanner.peek() != '"') {
@@ -43,7 +43,7 @@ public final class TextStrings {
         return readQuoted("label value");
     }
 
-    /** Reads the help text of a metric up to the line feed. */
+    /** Reads the rest of the line as a help string, which must be valid UTF-8. */
     public String readHelp(String metricName) throws MalformedPushException {
         Token token = scanner.readEscaped('\n');
         String text = token.text();
@@ -54,7 +54,7 @@ public final class TextStrings {
         return text;
     }
 
-    /** Reads a number up to the next blank or line feed. */
+    /** Reads a float that extends to the next whitespace or the end of the line. */
     public double readFloat(String what) throws MalformedPushException {
         Token token = scanner.readWord();
         try {
@@ -64,7 +64,7 @@ public final class TextStrings {
         }
     }
 
-    /** Reads a time in Unix seconds. */
+    /** Reads a timestamp in Unix seconds. */
     public double readTime() throws MalformedPushException {
         double seconds = readFloat("timestamp");
         if (!UnixSeconds.fits(seconds)) {
@@ -73,7 +73,7 @@ public final class TextStrings {
         return seconds;
     }
 
-    /** The token as metric name. */
+    /** Validates a token against the metric name rules, and returns the name. */
     public String metricName(Token token) throws MalformedPushException {
         if (lastMetricName != null && token.is(lastMetricName)) {
             return lastMetricName;
@@ -86,12 +86,12 @@ public final class TextStrings {
         return name;
     }
 
-    /** Notes an allowed name that the next lines probably have. */
+    /** Caches an already validated metric name, which the following lines are likely to repeat. */
     void expectMetricName(String name) {
         lastMetricName = name;
     }
 
-    /** The token as label name. */
+    /** Validates a token against the label name rules, and returns the name. */
     public String labelName(Token token) throws MalformedPushException {
         String name = token.text();
         if (name == null || !rules.allowsLabel(name)) {

@@ -6,7 +6,10 @@ import dev.quorumgate.metrics.format.Utf8;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** The token that a {@link TextScanner} has read last. It is the same object each time. */
+/**
+ * The byte range that a {@link TextScanner} has read most recently. The scanner reuses one instance, so a token is
+ * valid only until the next read.
+ */
 public final class Token {
     private final StringPool pool = new StringPool();
     private byte[] bytes = {};
@@ -41,7 +44,7 @@ public final class Token {
         return true;
     }
 
-    /** The token as text; null if it is not UTF-8. */
+    /** Returns the token as a string, or null if it is not valid UTF-8. */
     @Nullable
     public String text() {
         return ascii ? pool.get(bytes, from, to) : Utf8.decode(bytes, from, to);
@@ -51,7 +54,7 @@ public final class Token {
         return DecimalParser.parse(bytes, from, to);
     }
 
-    /** The signed decimal integer of 64 bits that it is; empty if it is none. */
+    /** Parses the token as a signed 64-bit decimal integer, or returns empty if parsing fails. */
     OptionalLong integer() {
         String text = ascii ? text() : null;
         if (text == null) {
@@ -64,7 +67,7 @@ public final class Token {
         }
     }
 
-    /** The token as error texts show it. */
+    /** Returns the token quoted for error messages. */
     String quoted() {
         return GoQuote.quote(bytes, from, to);
     }

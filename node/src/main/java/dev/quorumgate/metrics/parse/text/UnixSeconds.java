@@ -4,9 +4,9 @@ import com.google.protobuf.Timestamp;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Converts Unix seconds of OpenMetrics to the seconds and nanoseconds of protobuf. */
+/** Converts OpenMetrics timestamps, which are fractional Unix seconds, to protobuf timestamps. */
 public final class UnixSeconds {
-    /** What a {@link Timestamp} may hold: from the year 1 to the year 9999. */
+    /** The start of the {@link Timestamp} range, which covers the years 1 to 9999. */
     private static final double SECONDS_MIN = -62_135_596_800.0;
 
     private static final double SECONDS_END = 253_402_300_800.0;
@@ -15,12 +15,15 @@ public final class UnixSeconds {
 
     private UnixSeconds() {}
 
-    /** Whether a {@link Timestamp} can hold this time. */
+    /** Returns whether a {@link Timestamp} can represent the given Unix time. */
     public static boolean fits(double seconds) {
         return seconds >= SECONDS_MIN && seconds < SECONDS_END;
     }
 
-    /** The time of so many seconds, which must {@linkplain #fits fit}: of the decimal that the number was written as. */
+    /**
+     * Converts Unix seconds, which must be {@linkplain #fits in range}, to a timestamp. Uses the number's decimal
+     * representation, so that the nanoseconds match the digits that the client wrote.
+     */
     public static Timestamp ofSeconds(double seconds) {
         BigDecimal exact = BigDecimal.valueOf(seconds).setScale(NANOS_DIGITS, RoundingMode.HALF_EVEN);
         BigDecimal whole = exact.setScale(0, RoundingMode.FLOOR);

@@ -1,6 +1,6 @@
 /**
- * Parses the text format 0.0.4. {@link dev.quorumgate.metrics.parse.text.TextParser} reads line by line;
- * {@code openmetrics} shares most classes.
+ * Parses Prometheus text format 0.0.4. Start at {@link dev.quorumgate.metrics.parse.text.TextParser}. The
+ * {@code openmetrics} package reuses most of these classes.
  */
 @NullMarked
 package dev.quorumgate.metrics.parse.text;
