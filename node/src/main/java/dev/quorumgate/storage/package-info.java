@@ -1,6 +1,6 @@
 /**
- * The state as bytes: in log entries, in RocksDB, in backup files and in the data directory. Each format here is a promise
- * to users.
+ * Serialization and persistence: Raft log entries, the RocksDB store, backup files and the data directory. All of these
+ * formats must remain compatible across versions.
  */
 @NullMarked
 package dev.quorumgate.storage;

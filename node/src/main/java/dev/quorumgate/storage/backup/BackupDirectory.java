@@ -27,8 +27,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The scheduled backups of one data directory, in a directory that others may share. Files of other owners are never changed. The id of the
- * cluster would not do as the owner: a cluster that is created again from the same member list has the same id. For one thread.
+ * Manages one node's scheduled backups in a directory that other nodes may share. Each file name identifies its owner,
+ * a data directory, and other owners' files are never changed. The cluster ID cannot identify the owner, because a
+ * cluster that is recreated from the same member list can have the same ID. Not thread-safe.
  */
 public final class BackupDirectory {
     private static final DateTimeFormatter TIME =
@@ -39,14 +40,18 @@ public final class BackupDirectory {
     private final Pattern names;
 
     /**
-     * A complete backup.
+     * A completed backup file.
      *
-     * @param number orders the backups, whatever the clock does
-     * @param isEmpty whether it has no groups
+     * @param number a serial number that orders the backups independently of the clock
+     * @param isEmpty true if the backup contains no groups
      */
     public record Entry(Path file, Instant taken, long number, boolean isEmpty) {}
 
-    /** @param dataDirectoryId differs for each data directory */
+    /**
+     * Creates a handle for the backups that one data directory owns.
+     *
+     * @param dataDirectoryId the unique ID of the node's data directory
+     */
     public BackupDirectory(Path directory, String node, String dataDirectoryId) {
         this.directory = directory;
         this.owner = node + "-"
@@ -54,7 +59,7 @@ public final class BackupDirectory {
         this.names = Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
     }
 
-    /** Returns the backups of this owner, the newest one first. */
+    /** Returns the backups that this node's data directory owns, newest first. */
     public List<Entry> list() throws IOException {
         List<Entry> entries = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
@@ -77,16 +82,22 @@ public final class BackupDirectory {
                             name.group(3) != null))
                     : Optional.empty();
         } catch (DateTimeException e) {
-            return Optional.empty(); // no node has chosen this name
+            return Optional.empty(); // not a name that a node generated
         }
     }
 
-    /** Returns the file for a backup that is being written. Its name is constant, so crashes leave at most one behind. */
+    /**
+     * Returns the path of the temporary file for a backup in progress. The name is constant, so crashes leave at most
+     * one file behind.
+     */
     public Path partial() {
         return directory.resolve("." + owner + ".part");
     }
 
-    /** Creates the {@link #partial} file. Only its owner can read it, because the output of jobs can contain secrets. */
+    /**
+     * Creates and opens the temporary backup file. Only the file's owner can read it, because job output can contain
+     * secrets.
+     */
     public FileChannel begin() throws IOException {
         Files.deleteIfExists(partial());
         return FileChannel.open(
@@ -95,7 +106,7 @@ public final class BackupDirectory {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** Gives the {@link #partial} file its final name, and returns that. */
+    /** Atomically renames the temporary backup file to its final name, and returns the new path. */
     public Path publish(Instant taken, boolean isEmpty) throws IOException {
         long number = list().stream().mapToLong(Entry::number).max().orElse(0) + 1;
         Path file =
@@ -105,7 +116,10 @@ public final class BackupDirectory {
         return file;
     }
 
-    /** Deletes the oldest backups. An empty one does not count, and stays only while it is the newest. */
+    /**
+     * Deletes all but the newest {@code keep} non-empty backups. An empty backup is retained only while it is the
+     * newest backup.
+     */
     public void prune(int keep) throws IOException {
         List<Entry> entries = list();
         int withGroups = 0;

@@ -3,17 +3,20 @@ package dev.quorumgate.storage.backup;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** Constants for the writer and the reader of backup files. {@code backup.proto} describes the format. */
+/** Constants shared by the backup writer and reader. {@code backup.proto} describes the file format. */
 final class BackupFormat {
     static final int VERSION = 1;
 
-    /** A frame of records is written when it has this size. */
+    /** The size at which buffered records are written as a frame. */
     static final int FRAME_BYTES = 256 << 10;
 
-    /** The largest frame that is read. A frame has at least one record, which may be as large as the largest push. */
+    /**
+     * The maximum frame size that the reader accepts. A frame contains at least one record, which may be as large as
+     * the largest push.
+     */
     static final int FRAME_BYTES_MAX = 1 << 30;
 
-    /** Length and checksum. */
+    /** The size of a frame header, which consists of the length and the checksum. */
     static final int FRAME_HEAD_BYTES = 2 * Integer.BYTES;
 
     private BackupFormat() {}

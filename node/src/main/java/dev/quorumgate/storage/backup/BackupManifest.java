@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The origin and content of a backup.
+ * The metadata in a backup file's header: where the backup came from, and what it contains.
  *
- * @param clusterId id of the cluster
- * @param node name of the node from which it was taken
- * @param position place in the history of the cluster
- * @param groups number of groups
- * @param series number of series
- * @param taken time of the backup, by the clock of that node
- * @param version version of the program that wrote it
- * @param storeFormat format of the records
- * @param members members of the cluster, {@code name=host:raft-port:admin-port}
+ * @param clusterId the ID of the source cluster
+ * @param node the name of the source node
+ * @param position the Raft log position that the backup reflects
+ * @param groups the number of groups
+ * @param series the number of series
+ * @param taken when the backup was taken, by the source node's clock
+ * @param version the Quorumgate version that wrote the backup
+ * @param storeFormat the store format version of the records
+ * @param members the cluster members, each as {@code name=host:raft-port:admin-port}
  */
 public record BackupManifest(
         String clusterId,
@@ -33,13 +33,13 @@ public record BackupManifest(
     }
 
     /**
-     * A place in the history of a cluster.
+     * The Raft log position and state hash at which a backup was taken.
      *
-     * @param term term of the log entry at {@code index}
-     * @param index index of the last included log entry
-     * @param sequence number of commands since the cluster began
-     * @param timeNanos latest time of an entry, in Unix nanoseconds
-     * @param stateHash hash of everything that is stored
+     * @param term the term of the last included log entry
+     * @param index the index of the last included log entry
+     * @param sequence the number of commands since the cluster was created
+     * @param timeNanos the latest entry timestamp, in Unix nanoseconds
+     * @param stateHash the hash of all stored state
      */
     public record Position(long term, long index, long sequence, long timeNanos, long stateHash) {}
 

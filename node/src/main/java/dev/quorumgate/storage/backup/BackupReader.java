@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a backup file from start to end, with at most one frame in memory. Damage is reported at the latest at the end, so the
- * records before may belong to a damaged file. For one thread.
+ * Reads a backup file sequentially, with at most one frame in memory. Some corruption is detected only at the end of
+ * the file, so the records cannot be trusted until {@link #next} returns false. Not thread-safe.
  */
 public final class BackupReader implements Closeable {
     private final FrameReader frames;
@@ -33,7 +33,7 @@ public final class BackupReader implements Closeable {
     }
 
     /**
-     * Reads the header of a file. Closing the reader closes {@code in}.
+     * Opens a backup and reads its header. Closing the reader closes {@code in}.
      *
      * @throws DamagedBackupException if the file is not a backup, or has a newer format
      */
@@ -58,7 +58,7 @@ public final class BackupReader implements Closeable {
         }
     }
 
-    /** Returns whether a file begins like a backup. */
+    /** Returns whether the file starts with the backup file signature. */
     public static boolean isBackup(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return Arrays.equals(in.readNBytes(BackupFormat.magic().length), BackupFormat.magic());
@@ -70,10 +70,10 @@ public final class BackupReader implements Closeable {
     }
 
     /**
-     * Moves to the next record.
+     * Advances to the next record.
      *
-     * @return false at the end, if the whole file is intact
-     * @throws DamagedBackupException if it is damaged
+     * @return false at the end of the file, after the whole file has been verified
+     * @throws DamagedBackupException if the file is corrupt
      */
     public boolean next() throws IOException {
         next++;
@@ -98,15 +98,14 @@ public final class BackupReader implements Closeable {
     }
 
     /**
-     * Returns the SHA-256 of all frames but the last one, in hexadecimal digits. It identifies the content of the file.
+     * Returns the hex-encoded SHA-256 of all bytes before the final frame, which identifies the file's content.
      *
-     * @throws IllegalStateException before the end
+     * @throws IllegalStateException if the file has not been read to its end
      */
     public String sha256() {
         return sha256.orElseThrow(() -> new IllegalStateException("the backup has not been read to its end"));
     }
 
-    /** Returns the number of bytes that were read so far. */
     public long bytes() {
         return frames.position();
     }

@@ -12,7 +12,7 @@ import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
-/** Writes a backup file from start to end, with at most one frame in memory. For one thread. */
+/** Writes a backup file sequentially, with at most one frame in memory. Not thread-safe. */
 public final class BackupWriter {
     private final MessageDigest digest = Sha256.newDigest();
     private final DataOutputStream out;
@@ -20,14 +20,14 @@ public final class BackupWriter {
     private int runBytes;
     private long records;
 
-    /** Writes the header of the file. */
+    /** Creates the writer, and immediately writes the file header. */
     public BackupWriter(OutputStream out, BackupManifest manifest) throws IOException {
         this.out = new DataOutputStream(new DigestOutputStream(out, digest));
         this.out.write(BackupFormat.magic());
         write(Frame.newBuilder().setHeader(manifest.toHeader()).build());
     }
 
-    /** Adds a record. Records must be added in the order of their keys. */
+    /** Adds a record to the backup. Records must be added in key order. */
     public void record(byte[] key, byte[] value) throws IOException {
         run.addRecords(Records.Record.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(key))
@@ -39,7 +39,7 @@ public final class BackupWriter {
         }
     }
 
-    /** Writes the last frame, without which the file is damaged, and flushes the stream. */
+    /** Writes the final frame and flushes the stream. Readers reject a file without the final frame as corrupt. */
     public void finish() throws IOException {
         if (runBytes > 0) {
             writeRun();

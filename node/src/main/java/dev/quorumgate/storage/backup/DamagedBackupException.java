@@ -2,7 +2,10 @@ package dev.quorumgate.storage.backup;
 
 import java.io.IOException;
 
-/** A file is not an intact backup. The message has the place of the damage and advice. */
+/**
+ * Thrown if a backup file is corrupt, has a newer format, or is not a backup at all. The message gives the offset of
+ * any corruption, and a remedy.
+ */
 public final class DamagedBackupException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -8,9 +8,15 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Ends a backup on the disk of the data directory before it takes the space that pushes need. */
+/**
+ * An output stream that aborts a backup to the data directory's disk before the backup consumes the space reserved for
+ * pushes.
+ */
 public final class DiskReserveGuard extends FilterOutputStream {
-    /** Subvolumes and datasets of one pool are different devices, but report about the same free space. */
+    /**
+     * Two devices whose free space differs by less than this are assumed to share a storage pool. Subvolumes and
+     * datasets in one pool are different devices, but report about the same free space.
+     */
     private static final long SAME_POOL_BYTES = 1 << 20;
 
     private final FileStore disk;
@@ -22,7 +28,10 @@ public final class DiskReserveGuard extends FilterOutputStream {
         this.freeBytesMin = freeBytesMin;
     }
 
-    /** Guards a stream to a file in {@code directory}, if that shares its space with {@code storage}. */
+    /**
+     * Wraps a stream to a file in {@code directory} so that twice the reserve stays free. Returns the stream unchanged
+     * if {@code directory} shares no disk space with the data directory.
+     */
     public static OutputStream around(OutputStream out, Path directory, Path storage, long reserveBytes)
             throws IOException {
         FileStore disk = Files.getFileStore(storage);

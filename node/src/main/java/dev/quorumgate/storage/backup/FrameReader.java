@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/** Reads the frames of a backup file one after the other. Only intact frames are returned. */
+/** Reads the length-prefixed frames of a backup file sequentially, and verifies each frame's checksum. */
 final class FrameReader implements Closeable {
     private final InputStream in;
     private final MessageDigest digest = Sha256.newDigest();
@@ -21,7 +21,7 @@ final class FrameReader implements Closeable {
         this.in = in;
     }
 
-    /** Returns the number of bytes that were read. */
+    /** Returns the number of bytes read so far. */
     long position() {
         return position;
     }
@@ -35,7 +35,7 @@ final class FrameReader implements Closeable {
         advance(read);
     }
 
-    /** Returns the SHA-256 of everything that was read. */
+    /** Returns the SHA-256 of all bytes read so far. */
     byte[] digest() {
         try {
             return ((MessageDigest) digest.clone()).digest();
@@ -70,7 +70,7 @@ final class FrameReader implements Closeable {
         }
     }
 
-    /** Returns the exception for damage in the frame that was read last. */
+    /** Creates an exception that reports corruption in the most recently read frame. */
     DamagedBackupException damaged(String how) {
         return new DamagedBackupException("the backup is damaged: the frame at byte " + frameStart + " " + how
                 + "; use another copy of the file");
@@ -81,7 +81,10 @@ final class FrameReader implements Closeable {
         in.close();
     }
 
-    /** Grows the array with the available data, so a damaged length costs no more memory than the rest of the file has bytes. */
+    /**
+     * Reads exactly {@code length} bytes. The buffer grows as data arrives, so a corrupt length cannot allocate more
+     * memory than the rest of the file needs.
+     */
     private byte[] read(int length) throws IOException {
         byte[] bytes;
         try {

@@ -1,6 +1,6 @@
 /**
- * Backup files: the checked records of a store as of one log index. This package does not use RocksDB, and does not
- * interpret records. {@code docs/internals/backup.md} describes the format and its reasons. Start at
+ * Backup files, which contain the checksummed records of a store as of one log index. This package neither uses RocksDB
+ * nor interprets the records. {@code docs/internals/backup.md} describes the format and its rationale. Start at
  * {@link dev.quorumgate.storage.backup.BackupWriter}.
  */
 @NullMarked

@@ -22,10 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
+/**
+ * Encodes and decodes Raft log entries. The meaning of an encoded entry must never change between versions; see
+ * {@code log_entry.proto}.
+ */
 public final class CommandCodec {
 
-    /** The format and the unpacked size of an entry are within its first bytes. */
+    /** The length of the entry prefix that contains the log format and the uncompressed size. */
     public static final int HEAD_BYTES = 16;
 
     private CommandCodec() {}
@@ -34,7 +37,10 @@ public final class CommandCodec {
         return encode(command, Integer.MAX_VALUE);
     }
 
-    /** The same, but a push above this size is packed, which needs {@link LogFormat#CHECKS}. */
+    /**
+     * Encodes a command, and compresses its pushes if the command exceeds the given size and compression makes it
+     * smaller. A compressed command requires {@link LogFormat#CHECKS}.
+     */
     public static EncodedCommand encode(Command command, int plainBytesMax) {
         dev.quorumgate.proto.log.Command plain = command.match(CommandEncoder.INSTANCE);
         int size = plain.getSerializedSize();
@@ -45,9 +51,9 @@ public final class CommandCodec {
     }
 
     /**
-     * Encodes an entry without its time, which only the leader can set. The entry has the lowest format that supports all of
-     * its content. During an upgrade, nodes of the previous version thus continue until a new feature is used; then they
-     * stop instead of doing something else than the others.
+     * Encodes commands as a log entry, without the timestamp, which only the leader can set. The entry has the lowest
+     * log format that supports its content. During an upgrade, older nodes therefore keep running until a new feature
+     * is used, and then stop rather than diverge.
      */
     public static byte[] encode(List<EncodedCommand> commands) {
         int format = commands.stream().mapToInt(EncodedCommand::format).max().orElse(LogFormat.FIRST);
@@ -70,12 +76,14 @@ public final class CommandCodec {
         });
     }
 
-    /** Joins the entries of several batches, which keep their ids. See {@link LogFormat#sharesEntries}. */
+    /**
+     * Merges several batches into one log entry, which records each batch's ID. See {@link LogFormat#sharesEntries}.
+     */
     public static byte[] merge(List<Proposal> batches) {
         ByteString merged = ByteString.EMPTY;
         LogEntry.Builder origins = LogEntry.newBuilder();
         for (Proposal batch : batches) {
-            // protobuf reads joined messages as one, with the fields of all
+            // Protobuf parses concatenated messages as one merged message.
             merged = merged.concat(UnsafeByteOperations.unsafeWrap(batch.entry()));
             origins.addOrigins(Origin.newBuilder()
                     .setClientId(batch.id().clientId())
@@ -85,7 +93,7 @@ public final class CommandCodec {
         return merged.concat(origins.build().toByteString()).toByteArray();
     }
 
-    /** The number of commands in a readable entry. */
+    /** Returns the number of commands in an encoded entry, which must be well-formed. */
     public static int countCommands(byte[] entry) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
@@ -100,7 +108,7 @@ public final class CommandCodec {
         }
     }
 
-    /** The format that an entry says, which is its first field. */
+    /** Returns the log format that an encoded entry declares in its first field. */
     public static int formatOf(byte[] entry) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
@@ -111,9 +119,10 @@ public final class CommandCodec {
     }
 
     /**
-     * Returns the size of the packed commands of an entry when they are unpacked, which is its second field; 0 if it has none.
+     * Returns the uncompressed size of an entry's compressed commands, or 0 if none are compressed. The size is the
+     * entry's second field.
      *
-     * @param head at least the first {@link #HEAD_BYTES} of the entry
+     * @param head at least the first {@link #HEAD_BYTES} bytes of the entry
      */
     public static int unpackedBytes(byte[] head) {
         try {
@@ -127,12 +136,12 @@ public final class CommandCodec {
         }
     }
 
-    /** The format that the leader gives an entry; see {@link LogFormat#toStamp}. */
+    /** Returns the log format that the leader assigns to an entry; see {@link LogFormat#toStamp}. */
     public static int formatToStamp(InputStream entry, int commonFormat) {
         return LogFormat.toStamp(() -> highestFormatIn(entry), commonFormat);
     }
 
-    /** Joined batches have one format each. */
+    /** Returns the highest log format declared in an entry. A merged entry declares one format per batch. */
     private static int highestFormatIn(InputStream entry) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
@@ -150,7 +159,10 @@ public final class CommandCodec {
         }
     }
 
-    /** Whether a readable entry stores something. */
+    /**
+     * Returns whether a well-formed entry contains a command that stores data, as opposed to deleting data or changing
+     * rules.
+     */
     public static boolean stores(byte[] entry) throws IOException {
         return parse("it", ByteBuffer.wrap(entry)).getCommandsList().stream().anyMatch(CommandCodec::stores);
     }
@@ -158,13 +170,13 @@ public final class CommandCodec {
     private static boolean stores(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
             case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE, RESTORE_SERIES, PING, NOTE_REFUSAL, EXPORT -> true;
-            case EXPIRE -> true; // groups must not age while their pushes are refused
+            case EXPIRE -> true; // groups must not age while their pushes are rejected
 
             case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, CHANGE_SERIES, SET_RULES, RESUME, KIND_NOT_SET -> false;
         };
     }
 
-    /** As listed in {@code log_entry.proto}. */
+    /** Returns the lowest log format that supports the command, as listed in {@code log_entry.proto}. */
     private static int formatOf(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
             case PUSH -> formatOf(command.getPush());
@@ -201,12 +213,15 @@ public final class CommandCodec {
         if (push.getImported().getAddsToTotals()) {
             return LogFormat.BOUNDED_WORK;
         }
-        return push.hasImported() ? LogFormat.IMPORTS : push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
+        if (push.hasImported()) {
+return LogFormat.IMPORTS;
+}
+return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
     }
 
     /**
-     * The bytes that the leader appends to an entry: its time, the format whose rules apply to it, and the sizes of the tables.
-     * If a protobuf field occurs twice, the last one counts.
+     * Encodes the fields that the leader appends to an entry: the timestamp, the log format whose semantics apply, and
+     * the table quotas. They override earlier values, because protobuf uses the last occurrence of a field.
      */
     public static byte[] encodeStamp(long proposedAtNanos, int format, long trashBytesMax, TableQuota quota) {
         LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);
@@ -230,9 +245,10 @@ public final class CommandCodec {
     }
 
     /**
-     * Decodes an entry. Its {@code id} is the origin if the entry lists none.
+     * Decodes a log entry into a batch of commands.
      *
-     * @throws IOException if it is damaged or has a newer format; the message says what to do
+     * @param id the proposal ID to use as the commands' origin if the entry lists no origins
+     * @throws IOException if the entry is corrupt or has a newer format; the message suggests a remedy
      */
     public static Batch decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
         LogEntry entry = parse("log entry " + index, bytes);
@@ -288,9 +304,9 @@ public final class CommandCodec {
     }
 
     /**
-     * Checks that every node can read an entry from another node.
+     * Validates an entry received from another node, before the entry is appended to the log.
      *
-     * @throws IOException if it is unreadable; in the log, it would stop each node that applies it
+     * @throws IOException if the entry cannot be decoded, and so would stop every node that applies it
      */
     public static void check(byte[] entry) throws IOException {
         try {
@@ -306,7 +322,7 @@ public final class CommandCodec {
 
     private static LogEntry parse(String name, ByteBuffer bytes) throws IOException {
         try {
-            // Without aliasing, the parser would copy each family. The commands keep nothing of these bytes.
+            // Without aliasing, the parser would copy each family. Decoded commands retain no reference to these bytes.
             CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
             in.enableAliasing(true);
             return LogEntry.parser().parseFrom(in);

@@ -24,21 +24,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** Converts the messages of a log entry to commands. */
+/** Converts the protobuf messages in a log entry to commands. */
 final class CommandDecoder {
     private final String entry;
 
     /**
-     * @param entry name of the entry in messages
+     * Creates a decoder for one log entry.
+     *
+     * @param entry the entry's name in error messages
      */
     CommandDecoder(String entry) {
         this.entry = entry;
     }
 
     /**
-     * The command.
+     * Decodes a command, including its user names and idempotency key.
      *
-     * @throws IOException if a newer version wrote it, or if it contains values that no node writes
+     * @throws IOException if a newer version wrote the command, or it contains values that no node writes
      */
     Command decode(dev.quorumgate.proto.log.Command command) throws IOException {
         if (command.hasOperator() && command.hasPush()) {

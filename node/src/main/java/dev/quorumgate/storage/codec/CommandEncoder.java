@@ -23,7 +23,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.StoreLimits;
 import java.util.UUID;
 
-/** Converts commands to messages of the log. */
+/** Converts commands to protobuf messages for the Raft log. */
 final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Command> {
     static final CommandEncoder INSTANCE = new CommandEncoder();
 

@@ -3,12 +3,12 @@ package dev.quorumgate.storage.codec;
 import com.google.protobuf.ByteString;
 
 /**
- * A command as encoded in an entry.
+ * A command that has been serialized for a log entry.
  *
- * @param bytes a {@code quorumgate.log.v1.Command}
- * @param format the lowest format of entries that supports its content
- * @param stores whether it stores something, and does not delete
- * @param unpackedBytes its size before its families were packed; 0 if they are not
+ * @param bytes a serialized {@code quorumgate.log.v1.Command}
+ * @param format the lowest log format that supports the command
+ * @param stores true if the command stores data, as opposed to deleting data or changing rules
+ * @param unpackedBytes the command's size before its families were compressed, or 0 if they are not compressed
  */
 public record EncodedCommand(ByteString bytes, int format, boolean stores, int unpackedBytes) {
     public int size() {

@@ -15,17 +15,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes and decodes the {@code Family} messages of the log. */
+/** Encodes and decodes metric families as the Raft log's {@code Family} protobuf messages. */
 final class FamilyCodec {
 
     private static final int METRICS_TAG = Family.METRICS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    /** Most pushes repeat their names and HELP texts. With this cache, a node does not decode, check and hash them again. */
+    /**
+     * Caches decoded family metadata. Most pushes repeat their metric names and HELP texts, which then need not be
+     * decoded, validated and hashed again.
+     */
     private static final BytesCache<FamilyMetadata> KNOWN_HEADERS = new BytesCache<>();
 
     private FamilyCodec() {}
 
-    /** Returns the same bytes as the generated builder, which passes over each text twice. */
+    /**
+     * Encodes a metric family. Produces the same bytes as the generated protobuf builder, but avoids the builder's two
+     * passes over each string.
+     */
     static ByteString encode(MetricFamily family) {
         FamilyMetadata metadata = family.metadata();
         int type = metadata.type().number();
@@ -64,9 +70,9 @@ final class FamilyCodec {
     }
 
     /**
-     * Decodes a family. All versions write its metrics last.
+     * Decodes a metric family. The metrics must be the last field, which is where all versions write them.
      *
-     * @throws IOException if it is damaged or has an unknown type
+     * @throws IOException if the family is corrupt or has an unknown metric type
      */
     static MetricFamily decode(ByteString encoded) throws IOException {
         return decode(encoded.toByteArray());

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Encodes and decodes the results of the commands of an entry. They are kept for a while, so they are small. */
+/**
+ * Encodes and decodes the outcomes of a log entry's commands. The encoding is compact, because nodes retain recent
+ * outcomes.
+ */
 public final class OutcomeCodec {
     private OutcomeCodec() {}
 
@@ -22,9 +25,9 @@ public final class OutcomeCodec {
     }
 
     /**
-     * Decodes the result of {@link #encode} on the leader.
+     * Decodes the outcomes that the leader returned for a batch.
      *
-     * @throws IOException if these are not the results of this number of commands
+     * @throws IOException if the bytes are malformed, or do not contain exactly one outcome per command
      */
     public static List<Outcome> decode(ByteString bytes, int commands) throws IOException {
         List<Outcome> outcomes = decode(bytes);

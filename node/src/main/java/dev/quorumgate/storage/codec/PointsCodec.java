@@ -14,7 +14,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Encodes and decodes the points of an export. */
+/** Encodes and decodes the data points of an OTLP export, and the process details and warnings that accompany them. */
 public final class PointsCodec {
     private static final int NUMBERS_PER_STREAM = 4;
     private static final int NUMBERS_PER_PLACE = 3;
@@ -39,9 +39,9 @@ public final class PointsCodec {
     }
 
     /**
-     * Decodes points.
+     * Decodes the data points of one metric.
      *
-     * @throws IOException if no node of this version writes them
+     * @throws IOException if the message contains values that this version never writes
      */
     static Command.Points decode(Export.Points points) throws IOException {
         List<StreamIds> streams = new ArrayList<>();

@@ -4,26 +4,33 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** A batch to be appended to the log. Immutable; the array must not change. */
+/**
+ * An encoded batch of commands to be appended to the Raft log. Immutable, provided that callers do not modify the byte
+ * array.
+ */
 public final class Proposal {
     private final Id id;
     private final byte[] entry;
 
     /**
-     * Identifies a batch through all attempts to append it, so that it is applied once.
+     * Identifies a batch across retries, so that the batch is applied only once.
      *
-     * @param clientId of the node that accepted the commands
-     * @param callId unique for the client id
+     * @param clientId the Ratis client ID of the node that received the commands
+     * @param callId a number that is unique for the client ID
      */
     public record Id(ByteString clientId, long callId) {}
 
-    /** @param entry an encoded log entry without its time */
+    /**
+     * Creates a proposal without copying the array.
+     *
+     * @param entry an encoded log entry without a timestamp
+     */
     public Proposal(Id id, byte[] entry) {
         this.id = id;
         this.entry = entry;
     }
 
-    /** Returns a random client id. Ratis requires the 16 bytes of a UUID. */
+    /** Returns a random client ID. Ratis requires a 16-byte UUID. */
     public static ByteString newClientId() {
         UUID id = UUID.randomUUID();
         return ByteString.copyFrom(ByteBuffer.allocate(16)
@@ -36,7 +43,7 @@ public final class Proposal {
         return id;
     }
 
-    /** Returns the size of the entry as a node holds it when it applies it. */
+    /** Returns the entry's approximate size once a node has decompressed it to apply it. */
     public int unpackedBytes() {
         return Math.max(entry.length, CommandCodec.unpackedBytes(entry));
     }

@@ -16,16 +16,19 @@ import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
-/** Compresses the families of large pushes for the log. Their series repeat a few label values, so little is left. */
+/**
+ * Compresses the metric families of large pushes for the Raft log. They compress well, because their series repeat a
+ * few label values.
+ */
 final class PushCompression {
     private static final int BUFFER_BYTES = 32 << 10;
 
-    /** DEFLATE cannot shrink anything further. */
+    /** An upper bound on DEFLATE's compression ratio, used to detect corrupt lengths. */
     private static final long RATIO_MAX = 1040;
 
     private PushCompression() {}
 
-    /** Returns the same command with the families of its pushes packed. */
+    /** Returns a copy of the command in which the families of each push are compressed. */
     static Command pack(Command command) {
         Command.Builder packed = command.toBuilder();
         if (command.hasPush()) {
@@ -46,14 +49,14 @@ final class PushCompression {
                 family.writeTo(out);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // all of it is in memory
+            throw new UncheckedIOException(e); // writing to memory cannot fail
         } finally {
             deflater.end();
         }
         push.clearFamilies().setPackedFamilies(packed.toByteString());
     }
 
-    /** Decodes one family at a time, so that the push is never in memory twice. */
+    /** Decompresses and decodes one family at a time, so that the push is never in memory twice. */
     static List<MetricFamily> unpack(ByteString packed) throws IOException {
         List<MetricFamily> families = new ArrayList<>();
         try (DataInputStream in = new DataInputStream(

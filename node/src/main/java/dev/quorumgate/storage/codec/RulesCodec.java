@@ -24,9 +24,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Encodes and decodes the rules document. */
+/** Converts the rules document and job settings to and from protobuf messages. */
 public final class RulesCodec {
-    /** None, a nickname, or one line of a crontab without the day L. */
+    /**
+     * Matches the schedules that log format 7 supports: an empty string, a macro such as {@code @daily}, or a single
+     * cron expression without {@code L} as the day of the month.
+     */
     private static final Pattern SCHEDULE_OF_FORMAT_7 = Pattern.compile("|@\\w+|([^ ;]+ ){2}[^ ;lL]+( [^ ;]+){2}");
 
     private RulesCodec() {}
@@ -85,9 +88,9 @@ public final class RulesCodec {
     }
 
     /**
-     * Decodes a document.
+     * Decodes a rules document.
      *
-     * @throws IllegalArgumentException if it has a value that this version does not know
+     * @throws IllegalArgumentException if the document contains a value that this version does not support
      */
     public static Rules decode(dev.quorumgate.proto.log.Rules encoded) {
         try {
@@ -108,7 +111,7 @@ public final class RulesCodec {
         }
     }
 
-    /** Returns the lowest format in which all settings have their effect. */
+    /** Returns the lowest log format that supports every setting in the rules. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
         if (uses(encoded, GaugeMode.SUM_RECENT)) {
             return LogFormat.RECENT_SUMS;

@@ -6,7 +6,10 @@ import dev.quorumgate.proto.log.SavedGroup.Settings;
 import dev.quorumgate.state.command.GroupBackupState;
 import java.util.Optional;
 
-/** Encodes and decodes the {@code GroupBackupState} messages of the log, which the admin port takes as well. */
+/**
+ * Converts a {@link GroupBackupState} to and from the {@code SavedGroup} protobuf message, which both the Raft log and
+ * the admin service use.
+ */
 public final class SavedGroupCodec {
     private SavedGroupCodec() {}
 

@@ -7,7 +7,7 @@ import dev.quorumgate.state.select.LabelMatcher;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes and decodes label matchers. */
+/** Converts group selectors to and from protobuf label matchers. */
 public final class SelectorCodec {
     private SelectorCodec() {}
 

@@ -3,7 +3,7 @@ package dev.quorumgate.storage.codec;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 
-/** Writes protobuf fields whose total size is known. */
+/** Serializes protobuf fields into a byte array whose exact size is known in advance. */
 final class WireBytes {
     private WireBytes() {}
 

@@ -4,25 +4,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
 import java.util.UUID;
 
-/** Ids that the members of a list derive without a central service. */
+/** Derives the IDs that a new cluster's members must agree on, without a central service. */
 public final class BootstrapIds {
     private BootstrapIds() {}
 
     /**
-     * The id by which nodes recognize each other before their cluster exists: nodes with different member lists never form a cluster.
-     * The first versions used it as the cluster id.
+     * Returns the handshake ID, by which nodes recognize each other before their cluster exists. Nodes with different
+     * member lists therefore never form a cluster. Clusters created by early versions also use it as their cluster ID.
      *
-     * @param members in canonical form
+     * @param members the member list in canonical form
      */
     public static String ofList(String members) {
         return uuid("quorumgate cluster of " + members);
     }
 
     /**
-     * The id of a new cluster. It depends on the data directory of each member, so a directory from an earlier cluster of the same members cannot
-     * take part.
+     * Returns the ID of a new cluster. The ID depends on every member's data directory, so a directory from an earlier
+     * cluster with the same members cannot participate.
      *
-     * @param directories incarnation of the data directory of each member, by its name
+     * @param directories each member's data directory ID (incarnation), by member name
      */
     public static String ofDirectories(String members, SortedMap<String, String> directories) {
         return uuid("quorumgate cluster of " + members + " with folders " + directories);

@@ -27,12 +27,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a node. It is locked while it is open, and marked with the identity of the node. Other classes own
- * everything in it except the lock, the mark, the list of known members and the flags of the last start.
+ * A node's data directory, which is exclusively locked while open. This class manages the {@code lock},
+ * {@code identity}, {@code members} and {@code flags} files. Other classes own the remaining content.
  */
 public final class DataDirectory implements Closeable {
 
-    /** Follows the process id in the lock file. */
+    /** Appended to the process ID in the lock file during shutdown. */
     private static final String STOPPING = " stopping";
 
     private static final long CHECK_MILLIS = 50;
@@ -46,19 +46,19 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Opens the directory, and creates it if necessary.
+     * Opens and locks the directory, creating it if necessary.
      *
-     * @throws IOException if it is in use or not writable; the message says what to do
+     * @throws IOException if the directory is in use or not writable; the message suggests a remedy
      */
     public static DataDirectory open(Path path) throws IOException {
         return openUnlessInUse(path).orElseThrow(() -> inUse(path));
     }
 
     /**
-     * Like {@link #open}, but waits while the process that uses the directory is stopping: a restart may begin before the old
-     * process has ended.
+     * Opens and locks the directory, waiting up to the timeout if the lock holder is shutting down. During a restart,
+     * the new process may start before the old process has exited.
      *
-     * @param progress called once with what it waits for
+     * @param progress receives one message if this call has to wait
      */
     public static DataDirectory openAfterStop(Path path, Duration timeout, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -74,7 +74,10 @@ public final class DataDirectory implements Closeable {
         return directory.orElseThrow(() -> inUse(path));
     }
 
-    /** Like {@link #openAfterStop}, but creates nothing: it is empty for a directory that no node has opened yet. */
+    /**
+     * Opens the directory like {@link #openAfterStop}, but returns empty and creates nothing if no node has ever opened
+     * it.
+     */
     public static Optional<DataDirectory> openIfUsedBefore(Path path, Duration timeout)
             throws IOException, InterruptedException {
         return Files.exists(DataLayout.lock(path))
@@ -83,9 +86,9 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Checks that this user can create the directory or write to it, and creates nothing.
+     * Checks that the current user can create or write to the directory, without creating anything.
      *
-     * @return the directory, or the nearest one above it that exists
+     * @return the directory, or its nearest existing ancestor
      */
     public static Path requireWritable(Path path) throws IOException {
         Path existing = path.toAbsolutePath();
@@ -128,14 +131,14 @@ public final class DataDirectory implements Closeable {
                 + "; stop it, or give this node its own --storage.path");
     }
 
-    /** As {@link #open}, but empty if the directory is in use. */
+    /** Opens and locks the directory like {@link #open}, but returns empty if the directory is in use. */
     public static Optional<DataDirectory> openUnlessInUse(Path path) throws IOException {
         FileChannel channel = openLock(path);
         FileLock lock = null;
         try {
             lock = channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            // this process has it open
+            // This process already holds the lock.
         }
         if (lock == null) {
             channel.close();
@@ -146,29 +149,32 @@ public final class DataDirectory implements Closeable {
         return Optional.of(directory);
     }
 
-    /** Records that this process is stopping, so that the next one waits for it. */
+    /** Records in the lock file that this process is shutting down, so that the next process waits for the lock. */
     public void markStopping() throws IOException {
         sign(STOPPING);
     }
 
     private void sign(String state) throws IOException {
         byte[] text = (ProcessHandle.current().pid() + state + "\n").getBytes(StandardCharsets.UTF_8);
-        // Others read the file without the lock, so it must never be empty.
+        // Other processes read the file without the lock, so it must never be empty.
         lock.write(ByteBuffer.wrap(text), 0);
         lock.truncate(text.length);
     }
 
-    /** The identity of the member whose data a directory has, without taking the lock. It is empty for a directory without data. */
+    /**
+     * Reads a data directory's identity without taking the lock. Returns empty if the identity file is missing or
+     * unreadable, or the directory does not belong to a cluster yet.
+     */
     public static Optional<Identity> identityIn(Path path) {
         Path file = DataLayout.identity(path);
         try {
             return Optional.of(NodeIdentityFile.parse(readLines(file), file)).filter(Identity::hasCluster);
         } catch (IOException | UncheckedIOException e) {
-            return Optional.empty(); // a start reports a damaged file when it opens the directory
+            return Optional.empty(); // startup reports a corrupt file when it opens the directory
         }
     }
 
-    /** The id of the process that uses the directory. */
+    /** Returns the process ID in the directory's lock file, or "(unknown)" if the file is unreadable. */
     public static String holder(Path path) {
         return lockText(path).replace(STOPPING, "");
     }
@@ -190,9 +196,9 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * The node that the directory belongs to; empty for a new directory.
+     * Reads the identity of the node that owns this directory, or returns empty for a new directory.
      *
-     * @throws IOException if the identity file is missing although there is data, or if the log is missing
+     * @throws IOException if there is a Raft log but no identity file, or a member's Raft log is missing
      */
     public Optional<Identity> identity() throws IOException {
         Path file = DataLayout.identity(path);
@@ -212,8 +218,8 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Writes the identity file. A directory whose node takes part also gets a directory for the log. Otherwise a start that fails before Ratis creates its
-     * own would look like a lost log.
+     * Writes the identity file, and creates the Raft directory if the node has become a member. Otherwise, a startup
+     * that fails before Ratis creates the Raft directory would look like a lost log.
      */
     public void mark(Identity identity) throws IOException {
         if (identity.founded()) {
@@ -225,19 +231,19 @@ public final class DataDirectory implements Closeable {
                 NodeIdentityFile.of(identity));
     }
 
-    /** Removes the marks of a first start that has not ended. */
+    /** Discards the member list and the pending takeover left by an incomplete bootstrap. */
     public void forgetFirstStart() throws IOException {
         Files.deleteIfExists(DataLayout.members(path));
         new TakeoverMarkerFile(path).cancel();
     }
 
-    /** The incarnations of the data directories by which this node knows the other members. */
+    /** Returns the recorded data directory IDs (incarnations) of the other members, by member name. */
     public Map<String, String> knownMembers() throws IOException {
         Path file = DataLayout.members(path);
         return Files.exists(file) ? readLines(file) : Map.of();
     }
 
-    /** Stores the incarnation of the data directory of another member. */
+    /** Durably records another member's data directory ID (incarnation). */
     public void rememberMember(String name, String incarnation) throws IOException {
         Map<String, String> known = new TreeMap<>(knownMembers());
         if (!incarnation.equals(known.put(name, incarnation))) {
@@ -245,7 +251,10 @@ public final class DataDirectory implements Closeable {
         }
     }
 
-    /** The flags of the last start; empty if the directory is new or was last used by an older version. */
+    /**
+     * Returns the command line of the last startup. The result has no flags if the directory is new or was last used by
+     * an older version.
+     */
     public ServeCommandLine lastStart() throws IOException {
         Path file = DataLayout.flags(path);
         return new ServeCommandLine(
@@ -256,7 +265,7 @@ public final class DataDirectory implements Closeable {
                         : List.of());
     }
 
-    /** Stores the flags of this start, for operators. */
+    /** Writes the current startup's flags to the flags file, for operators. */
     public void rememberStart(ServeCommandLine start) throws IOException {
         if (!start.equals(lastStart())) {
             replace(
@@ -285,7 +294,10 @@ public final class DataDirectory implements Closeable {
         }
     }
 
-    /** A directory with files of other programs, or without the default permissions, stays as its owner has set it up. */
+    /**
+     * Restricts the directory to its owner. Leaves it unchanged if it contains other programs' files or has non-default
+     * permissions.
+     */
     private static void makePrivate(Path path) {
         try (Stream<Path> content = Files.list(path)) {
             if (Files.getPosixFilePermissions(path).equals(PosixFilePermissions.fromString("rwxr-xr-x"))
@@ -293,7 +305,7 @@ public final class DataDirectory implements Closeable {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             }
         } catch (IOException | UnsupportedOperationException e) {
-            // Some volumes have no permissions, and the node can still use them.
+            // Some volumes do not support permissions, but are still usable.
         }
     }
 
@@ -320,20 +332,20 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * The node that a data directory belongs to.
+     * The content of the identity file: which node and cluster own a data directory.
      *
-     * @param node name of the node
-     * @param clusterId id of its cluster; empty while a node that joins does not know it
-     * @param incarnation random id of this directory; a directory that was emptied gets another one
-     * @param initialMembers the members that the cluster was created with, in canonical form; empty for a cluster that was created with one
-     *     node, and for a node that joined
-     * @param founded whether the node has taken part with this directory
-     * @param isUsed whether the term and the vote of Raft were written to this directory, which then must always have them. Older versions omit
-     *     this line
-     * @param id id of the node in Raft
-     * @param previousId id of the node before it moved to another address, until it is added there
-     * @param removedBecause when and by which node it was removed from the cluster; only with {@code State.REMOVED}
-     * @param announced address at which the node waits to be added
+     * @param node the node name
+     * @param clusterId the cluster ID, or empty while a joining node does not know it
+     * @param incarnation the directory's random ID; a wiped directory gets a new ID
+     * @param initialMembers the member list that the cluster was bootstrapped with, in canonical form; empty for a
+     *     cluster that started as a single node, and for a node that joined later
+     * @param founded true if the node has participated in the cluster with this directory
+     * @param isUsed true if the Raft term and vote have been written to this directory, and must therefore be present.
+     *     Older versions omit this value
+     * @param id the node's Raft peer ID
+     * @param previousId the node's peer ID before an address change, kept until the node is added at its new address
+     * @param removedBecause when and by which node this member was removed; present only in {@code State.REMOVED}
+     * @param announced the address at which a joining node waits to be added
      */
     public record Identity(
             String node,
@@ -349,26 +361,26 @@ public final class DataDirectory implements Closeable {
             Optional<String> removedBecause,
             Optional<String> announced) {
 
-        /** The origin of the directory. */
+        /** How a data directory was created. */
         public enum Origin {
-            /** The first start of a cluster, or of a single node. */
+            /** Created by bootstrapping a cluster or a single node. */
             FOUNDED,
-            /** A start with {@code --cluster.join}. */
+            /** Created by starting a node with {@code --cluster.join}. */
             JOINED,
-            /** A backup. */
+            /** Created by restoring a backup. */
             RESTORED
         }
 
-        /** Whether its node is a member. */
+        /** The membership state of the node that owns the directory. */
         public enum State {
             MEMBER,
-            /** It waits to be added, for the first time or at another address. */
+            /** The node is waiting to be added to the cluster, for the first time or at a new address. */
             JOINING,
-            /** It was removed. */
+            /** The node was removed from the cluster. */
             REMOVED
         }
 
-        /** The identity of a member that a cluster is created with. */
+        /** Creates the identity of one of a cluster's initial members. */
         public Identity(String node, String clusterId, String incarnation, String initialMembers, boolean founded) {
             this(
                     node,
@@ -385,37 +397,43 @@ public final class DataDirectory implements Closeable {
                     Optional.empty());
         }
 
-        /** The identity of a new directory. */
+        /** Returns the identity for a new directory whose node will bootstrap a cluster. */
         public static Identity fresh(String node, String clusterId, String incarnation, String initialMembers) {
             return new Identity(node, clusterId, incarnation, initialMembers, false);
         }
 
-        /** The identity of a directory that was restored from a backup. Its node creates a cluster with the other restored ones. */
+        /**
+         * Returns the identity for a directory that was restored from a backup. The node bootstraps a cluster with the
+         * other restored nodes.
+         */
         public static Identity restored(String node, String clusterId, String incarnation, String initialMembers) {
             Identity fresh = fresh(node, clusterId, incarnation, initialMembers);
             return fresh.with(Origin.RESTORED, State.MEMBER, fresh.id, Optional.empty());
         }
 
-        /** The identity of an empty directory whose node joins a running cluster. */
+        /** Returns the identity for an empty directory whose node joins a running cluster. */
         public static Identity joining(String node, String incarnation, NodeId id, String announced) {
             return new Identity(node, "", incarnation, "", false)
                     .with(Origin.JOINED, State.JOINING, id, Optional.empty())
                     .announcing(announced);
         }
 
-        /** The id by which nodes recognize each other before their cluster exists. It follows from the list of members, or from the backup that they were restored from. */
+        /**
+         * Returns the ID by which nodes recognize each other before their cluster exists. The ID is derived from the
+         * member list, or from the backup that the nodes were restored from.
+         */
         public String greetingId() {
             return origin == Origin.FOUNDED && !initialMembers.isEmpty()
                     ? BootstrapIds.ofList(initialMembers)
                     : clusterId;
         }
 
-        /** Records that the directory has the term and the vote of Raft. */
+        /** Returns a copy which records that the directory contains the Raft term and vote. */
         public Identity used() {
             return copy(clusterId, founded, true, origin, state, id, previousId, removedBecause, announced);
         }
 
-        /** Records that the node takes part. */
+        /** Returns a copy which records that the node participates in the cluster as a member. */
         public Identity founding() {
             return copy(
                     clusterId,
@@ -429,18 +447,23 @@ public final class DataDirectory implements Closeable {
                     Optional.empty());
         }
 
-        /** Records which cluster the node joins. */
         public Identity in(String cluster) {
             return copy(cluster, founded, isUsed, origin, state, id, previousId, removedBecause, announced);
         }
 
-        /** Gives a member that has moved a new id and address. */
+        /**
+         * Returns a copy for a member that rejoins under a new peer ID after an address change. The copy retains the
+         * previous ID.
+         */
         public Identity moving(NodeId newId, String address) {
             return with(origin, State.JOINING, newId, Optional.of(previousId.orElse(id)))
                     .announcing(address);
         }
 
-        /** Gives a waiting node a new id and address. The leader may still know the old ones. */
+        /**
+         * Returns a copy with a new peer ID and address for a node that is still waiting to join. The leader may still
+         * know the old ID and address.
+         */
         public Identity waitingElsewhere(NodeId newId, String address) {
             return with(origin, state, newId, previousId).announcing(address);
         }
@@ -450,7 +473,7 @@ public final class DataDirectory implements Closeable {
                     clusterId, founded, isUsed, origin, state, id, previousId, removedBecause, Optional.of(address));
         }
 
-        /** Records that the node was removed. */
+        /** Returns a copy which records that the node was removed from the cluster. */
         public Identity removed(String because) {
             return copy(
                     clusterId,
@@ -464,12 +487,15 @@ public final class DataDirectory implements Closeable {
                     Optional.empty());
         }
 
-        /** Whether the cluster was created with only this node. It may have more members now. */
+        /** Returns whether the cluster was created with only this node. The cluster may have grown since. */
         public boolean beganAlone() {
             return origin != Origin.JOINED && !initialMembers.contains(",");
         }
 
-        /** Whether the directory is bound to a cluster. Until then, a start with other flags may use it. */
+        /**
+         * Returns whether the directory is bound to a cluster. An unbound directory can be reused by a startup with
+         * different flags.
+         */
         public boolean hasCluster() {
             return founded || isUsed || (isJoining() && !clusterId.isEmpty());
         }
@@ -483,7 +509,9 @@ public final class DataDirectory implements Closeable {
                     clusterId, founded, isUsed, newOrigin, newState, newId, newPreviousId, removedBecause, announced);
         }
 
-        /** The name of the node, the incarnation of the directory and the initial members never change. */
+        /**
+         * Returns a copy with the given values. The node name, the directory ID and the initial members never change.
+         */
         private Identity copy(
                 String cluster,
                 boolean hasFounded,

@@ -7,16 +7,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The layout of the data directory, which the methods call {@code storage}. The files inside a directory belong to its users. */
+/**
+ * Defines the paths within a node's data directory. The files inside each subdirectory are managed by the component
+ * that uses it.
+ */
 public final class DataLayout {
-    /** What to do about an unusable snapshot. */
+    /** The advice that error messages give operators for an unusable snapshot. */
     public static final String SNAPSHOT_REMEDY =
             "Stop another member, copy its newest directory 'raft/*/sm/snapshot.*' to the same place here, and start both; or start this node with an empty data directory and --cluster.join added to its flags, and replace the old member with it: quorumgate member replace";
 
     static final String IDENTITY = "identity";
     static final String RAFT = "raft";
 
-    /** In the root of a new file system. The log may have its own disk. */
+    /**
+     * The directory in the root of a new file system. It can also appear in the Raft directory, which may be on a
+     * separate disk.
+     */
     public static final String OF_A_NEW_DISK = "lost+found";
 
     private static final String LOCK = "lock";
@@ -29,29 +35,38 @@ public final class DataLayout {
     private static final String REMOVED = "removed";
     private static final String RESTORING = "restoring";
 
-    /** The names that a directory may contain if no other program uses it. */
+    /** The file names that may appear in a data directory that no other program uses. */
     static final Set<String> OWN_ENTRIES =
             Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
 
     private DataLayout() {}
 
-    /** The files and directories with the data of a node, except its identity. The log is the first. */
+    /**
+     * Returns the files and directories that hold a node's data, except the identity file. The Raft directory comes
+     * first.
+     */
     public static List<Path> content(Path storage) {
         return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, LIVE, PINS, REMOVED)
                 .map(storage::resolve)
                 .toList();
     }
 
-    /** Whether a node has used the directory. A log counts too, so that a lost identity file is reported and not overlooked. */
+    /**
+     * Returns whether a node has used the data directory. A Raft log alone also counts, so that a lost identity file is
+     * reported rather than overlooked.
+     */
     public static boolean belongsToANode(Path storage) {
         try {
             return Files.exists(identity(storage)) || (Files.exists(raft(storage)) && !isLogEmpty(storage));
         } catch (IOException e) {
-            return true; // a start reports the cause when it opens the directory
+            return true; // startup reports the cause when it opens the directory
         }
     }
 
-    /** The directory of the log may exist without one, because it has its own disk, or after a crash in the first start. */
+    /**
+     * Returns whether the Raft directory exists but contains no log, as on a separate log disk or after a crash during
+     * the first startup.
+     */
     static boolean isLogEmpty(Path storage) throws IOException {
         if (Files.isSymbolicLink(raft(storage)) && Files.notExists(raft(storage))) {
             throw new IOException(
@@ -62,7 +77,10 @@ public final class DataLayout {
                 && namesIn(raft(storage), Set.of(OF_A_NEW_DISK, RESTORING)).isEmpty();
     }
 
-    /** The sorted names in an existing directory that are data of a node, or files of others. */
+    /**
+     * Returns the sorted names of the entries in an existing data directory that hold node data or belong to other
+     * programs.
+     */
     public static List<String> namesWithData(Path storage) throws IOException {
         return namesIn(storage, isLogEmpty(storage) ? Set.of(LOCK, OF_A_NEW_DISK, RAFT) : Set.of(LOCK, OF_A_NEW_DISK));
     }
@@ -76,80 +94,83 @@ public final class DataLayout {
         }
     }
 
-    /** The work space of a restore. It is on the disk of the log, so that its result can be renamed into place. */
+    /**
+     * Returns the working directory for a restore. It is on the Raft log's disk, so that the result can be renamed into
+     * place.
+     */
     public static Path restoring(Path storage) {
         return raft(storage).resolve(RESTORING);
     }
 
-    /** The file that says whether the groups of a Pushgateway were taken over. */
+    /** Returns the file that records whether a Pushgateway persistence file was imported. */
     static Path takeover(Path storage) {
         return storage.resolve(TAKEOVER);
     }
 
-    /** The file with the time of the last backup that the node has sent. */
+    /** Returns the file that records the time of this node's last backup. */
     public static Path lastBackup(Path storage) {
         return storage.resolve(LAST_BACKUP);
     }
 
-    /** The file that the running node locks. It has the id of its process. */
+    /** Returns the file that a running node locks, and that contains its process ID. */
     static Path lock(Path storage) {
         return storage.resolve(LOCK);
     }
 
-    /** The file that says which node and cluster the directory belongs to. */
+    /** Returns the file that records which node and cluster own the data directory. */
     public static Path identity(Path storage) {
         return storage.resolve(IDENTITY);
     }
 
-    /** The file with the data directories by which the node knows the other members. */
+    /** Returns the file that records the other members' data directory IDs. */
     static Path members(Path storage) {
         return storage.resolve(MEMBERS);
     }
 
-    /** The file with the flags of the last start. */
+    /** Returns the file that records the flags of the last startup. */
     static Path flags(Path storage) {
         return storage.resolve(FLAGS);
     }
 
-    /** The directory of Ratis, with the log, the vote, the configuration and the snapshots. */
+    /** Returns the Ratis storage directory, which contains the log, the vote, the configuration and the snapshots. */
     public static Path raft(Path storage) {
         return storage.resolve(RAFT);
     }
 
-    /** The directory of Ratis for one cluster, which it calls a group. */
+    /** Returns the Ratis directory for one cluster, which Ratis calls a Raft group. */
     public static Path group(Path storage, String clusterId) {
         return raft(storage).resolve(clusterId);
     }
 
-    /** The directory of a Raft group with all its snapshots. */
+    /** Returns the directory that contains a Raft group's snapshots. */
     public static Path snapshots(Path group) {
         return group.resolve("sm");
     }
 
-    /** The directory of a Raft group in which Ratis keeps the log and the configuration. */
+    /** Returns the directory in which Ratis keeps a Raft group's log and configuration. */
     public static Path current(Path group) {
         return group.resolve("current");
     }
 
-    /** Where Ratis moves the data of a cluster that this node was removed from. */
+    /** Returns the directory to which Ratis moves a cluster's data after this node is removed from the cluster. */
     public static Path removed(Path storage) {
         return storage.resolve(REMOVED);
     }
 
     /**
-     * Copies of snapshots for backups in progress; obsolete after a start. They are on the disk of the snapshots, so that
-     * hard links are possible.
+     * Returns the directory for the snapshot copies that backups in progress read. The copies are obsolete after a
+     * restart. They are on the same disk as the snapshots, to allow hard links.
      */
     public static Path pins(Path storage) {
         return raft(storage).resolve(PINS);
     }
 
-    /** The place of those copies in earlier versions. */
+    /** Returns the directory in which older versions kept snapshot copies for backups. */
     public static Path formerPins(Path storage) {
         return storage.resolve(PINS);
     }
 
-    /** The open database, created again at each start. */
+    /** Returns the directory of the open RocksDB database, which is recreated at every startup. */
     public static Path live(Path storage) {
         return storage.resolve(LIVE);
     }

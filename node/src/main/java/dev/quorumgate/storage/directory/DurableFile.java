@@ -13,8 +13,8 @@ public final class DurableFile {
     private DurableFile() {}
 
     /**
-     * Replaces or creates a file. When this method returns, the new content is on disk. After a failure or a crash, the
-     * file has the complete old or new content.
+     * Atomically replaces or creates a file, and syncs it to disk. After a failure or a crash, the file has either the
+     * complete old content or the complete new content.
      */
     public static void replace(Path file, byte[] content) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".next");
@@ -24,7 +24,7 @@ public final class DurableFile {
         sync(file.resolveSibling("."));
     }
 
-    /** Writes a directory and everything below it through to the disk. */
+    /** Recursively syncs a directory and its content to disk. */
     public static void syncAll(Path directory) throws IOException {
         List<Path> all;
         try (Stream<Path> found = Files.walk(directory)) {
@@ -35,7 +35,7 @@ public final class DurableFile {
         }
     }
 
-    /** Writes the content of a file, or the names in a directory, through to the disk. */
+    /** Syncs a file's content, or a directory's entries, to disk. */
     public static void sync(Path fileOrDirectory) throws IOException {
         try (FileChannel channel = FileChannel.open(fileOrDirectory)) {
             channel.force(true);

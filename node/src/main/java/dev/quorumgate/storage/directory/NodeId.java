@@ -7,23 +7,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The id of a node in Raft, such as {@code n2} or {@code n2~3f9a1c2b}. Users see only the name.
+ * A node's Raft peer ID, such as {@code n2} or {@code n2~3f9a1c2b}. Users see only the name.
  *
- * <p>An id belongs to one data directory and one address. A node that came back under its old id with an empty directory would have
- * forgotten its vote, and Raft never forgets the address of an id. So a node that joins a running cluster, or moves to another
- * address, gets a new random suffix.
+ * <p>An ID is tied to one data directory and one address: a node that reused its ID with an empty directory would have
+ * lost its vote, and Raft never updates the address of an ID. A node that joins a running cluster or changes its
+ * address therefore gets a new random suffix.
  *
- * @param name of the node
- * @param suffix empty for the members that a cluster is created with
+ * @param name the node name
+ * @param suffix the random suffix, or empty for a cluster's initial members
  */
 public record NodeId(String name, Optional<String> suffix) implements Comparable<NodeId> {
     private static final Pattern TEXT = Pattern.compile("([^~]+)(?:~([0-9a-f]{8}))?");
     private static final int SUFFIX_BYTES = 4;
 
     /**
-     * Parses the result of {@link #toString}.
+     * Parses a node ID in the form {@code NAME} or {@code NAME~SUFFIX}.
      *
-     * @throws IllegalArgumentException if {@code text} is not a node id
+     * @throws IllegalArgumentException if {@code text} is not a node ID
      */
     public static NodeId of(String text) {
         Matcher matcher = TEXT.matcher(text);
@@ -33,7 +33,7 @@ public record NodeId(String name, Optional<String> suffix) implements Comparable
         return new NodeId(matcher.group(1), Optional.ofNullable(matcher.group(2)));
     }
 
-    /** Creates an id with a new random suffix. */
+    /** Creates an ID with a new random suffix. */
     public static NodeId random(String name, SecureRandom random) {
         byte[] bytes = new byte[SUFFIX_BYTES];
         random.nextBytes(bytes);

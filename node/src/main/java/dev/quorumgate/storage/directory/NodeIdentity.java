@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** The identity of this node, and the data directories by which it knows the other members. Kept in memory and on disk. Thread-safe. */
+/**
+ * Provides thread-safe access to this node's identity and the other members' data directory IDs. The identity is cached
+ * in memory, and every change is written to disk.
+ */
 public final class NodeIdentity {
     private final DataDirectory directory;
     private DataDirectory.Identity identity;
@@ -27,7 +30,7 @@ public final class NodeIdentity {
         return get().clusterId();
     }
 
-    /** Changes the identity. It is on the disk when this returns. */
+    /** Applies a change to the identity, and persists the result before returning. */
     public synchronized void become(UnaryOperator<DataDirectory.Identity> change) throws IOException {
         DataDirectory.Identity next = change.apply(identity);
         if (!next.equals(identity)) {
@@ -36,12 +39,12 @@ public final class NodeIdentity {
         }
     }
 
-    /** Like {@link DataDirectory#knownMembers}. */
+    /** Returns the recorded data directory IDs of the other members, by member name. */
     public synchronized Map<String, String> knownMembers() throws IOException {
         return directory.knownMembers();
     }
 
-    /** Like {@link DataDirectory#rememberMember}. */
+    /** Durably records another member's data directory ID. */
     public synchronized void rememberMember(String name, String incarnation) throws IOException {
         directory.rememberMember(name, incarnation);
     }

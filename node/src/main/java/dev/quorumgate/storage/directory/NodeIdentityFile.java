@@ -12,14 +12,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the identity file of a data directory. Format 1 can only describe members that a cluster was created with. It is still
- * written for these, so that the version before can read it.
+ * Converts a node's identity to and from the properties in the identity file. Format 1 can describe only a cluster's
+ * initial members. It is still written for them, so that older versions can read the file.
  */
 final class NodeIdentityFile {
     private static final String FOUNDERS_FORMAT = "1";
     private static final String FORMAT = "2";
 
-    /** The previous version ignores this line, and omits it when it writes the file. */
+    /**
+     * The property which records that the Raft term and vote have been written. Older versions ignore the property, and
+     * drop it when they rewrite the file.
+     */
     private static final String USED = "used";
 
     private NodeIdentityFile() {}

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The shell command that starts a node.
+ * The {@code quorumgate serve} command line that starts a node.
  *
- * @param flags {@code --name=value} each
+ * @param flags the flags, each in the form {@code --name=value}
  */
 public record ServeCommandLine(List<String> flags) {
 
@@ -17,7 +17,7 @@ public record ServeCommandLine(List<String> flags) {
         flags = List.copyOf(flags);
     }
 
-    /** The same command with this flag in place of the one with the same name. */
+    /** Returns a copy in which the flag is added, or replaces the first flag with the same name. */
     public ServeCommandLine with(String name, String value) {
         String flag = "--" + name + "=" + value;
         List<String> changed = new ArrayList<>(flags);
@@ -33,7 +33,7 @@ public record ServeCommandLine(List<String> flags) {
         return new ServeCommandLine(changed);
     }
 
-    /** The same command without flags of these names. */
+    /** Returns a copy without the named flags. */
     public ServeCommandLine without(Set<String> names) {
         return new ServeCommandLine(
                 flags.stream().filter(flag -> !names.contains(nameOf(flag))).toList());

@@ -5,31 +5,36 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Records in a data directory how far the takeover of a Pushgateway's file has come, so that it is completed once. */
+/**
+ * Records the progress of a takeover (the import of a Pushgateway persistence file at first startup) in the data
+ * directory, so that the takeover completes exactly once.
+ */
 public record TakeoverMarkerFile(Path storage) {
     private static final String BEGUN = "begun\n";
 
-    /** Whether the directory is new, or a start has ended before the takeover was complete. */
+    /**
+     * Returns whether a takeover should run, because the data directory is new or an earlier takeover was interrupted.
+     */
     public boolean isDue() throws IOException {
         return !DataLayout.belongsToANode(storage) || is(BEGUN);
     }
 
-    /** Must be called before the directory gets its identity. */
+    /** Records that the takeover has started. Must be called before the identity file is written. */
     public void begin() throws IOException {
         write(BEGUN);
     }
 
-    /** Records that a file was taken over. */
+    /** Records that the persistence file was imported, along with its size and modification time. */
     public void finish(Path pushgatewayFile) throws IOException {
         write(done(pushgatewayFile));
     }
 
-    /** Records that nothing was taken over. */
+    /** Records that no persistence file was imported. */
     public void cancel() throws IOException {
         write("none\n");
     }
 
-    /** Whether this file was taken over, and has not changed since. */
+    /** Returns whether the persistence file was imported and has not changed since. */
     public boolean covers(Path pushgatewayFile) throws IOException {
         return is(done(pushgatewayFile));
     }

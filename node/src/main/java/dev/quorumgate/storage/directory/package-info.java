@@ -1,4 +1,4 @@
-/** The layout of the data directory, and the file that says whose directory it is. */
+/** The data directory: its layout, its lock, and the identity file that names its owner. */
 @NullMarked
 package dev.quorumgate.storage.directory;
 

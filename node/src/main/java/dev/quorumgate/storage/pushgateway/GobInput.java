@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads the numbers and bytes of Go's gob encoding, in messages that each begin with their length. No length is believed beyond the end of
- * its message, and no message beyond the end of the input. For one thread.
+ * Reads integers and byte strings from the length-prefixed messages of Go's gob encoding. Every length is checked
+ * against the end of its message, and every message against the end of the input. Not thread-safe.
  *
- * <p>Source: the documentation of the package {@code encoding/gob}, "Encoding Details".
+ * <p>See "Encoding Details" in the documentation of Go's {@code encoding/gob} package.
  */
 final class GobInput {
-    /** The input is not valid gob, or does not hold what the reader expects. */
+    /** Thrown if the input is not valid gob, or does not have the expected structure. */
     static final class MalformedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -49,7 +49,10 @@ final class GobInput {
         }
     }
 
-    /** A number up to 127 is one byte. A larger one follows the negated number of its bytes. */
+    /**
+     * Reads an unsigned integer. A value up to 127 is a single byte. A larger value is big-endian, preceded by its
+     * negated byte count.
+     */
     long unsigned() throws IOException {
         byte first = next();
         if (first >= 0) {
@@ -70,7 +73,10 @@ final class GobInput {
         return (bits & 1) == 0 ? bits >>> 1 : ~(bits >>> 1);
     }
 
-    /** Reads a number of bytes, or of elements, each of which takes at least a byte. */
+    /**
+     * Reads a byte or element count, and checks that it fits in the current message. Each element occupies at least one
+     * byte.
+     */
     long count() throws IOException {
         long count = unsigned();
         if (count < 0 || count > messageEnd - position) {
@@ -80,7 +86,11 @@ final class GobInput {
         return count;
     }
 
-    /** @param length from {@link #count} */
+    /**
+     * Reads exactly {@code length} bytes.
+     *
+     * @param length a length that {@link #count} has validated
+     */
     byte[] bytes(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         position += bytes.length;

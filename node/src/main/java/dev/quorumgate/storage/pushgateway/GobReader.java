@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads one value in Go's gob encoding, part by part. The input defines its types first. Their numbers and the order of their fields differ
- * between versions of a program, so the caller asks for fields by name, and the others are skipped. For one thread.
+ * A streaming reader for one value in Go's gob encoding. The input starts with its type definitions. Type IDs and field
+ * order differ between versions of the writing program, so the caller selects fields by name and skips the rest. Not
+ * thread-safe.
  */
 final class GobReader {
-    // The numbers of the types that gob itself defines.
+    // The IDs of gob's predefined types.
     private static final int BOOL = 1;
     private static final int INT = 2;
     private static final int UINT = 3;
@@ -35,13 +36,13 @@ final class GobReader {
 
     record Field(String name, long type) {}
 
-    /** An array or a slice. */
+    /** A Go array or slice type. */
     record ListType(long element) implements Type {}
 
-    /** A type that encodes itself as bytes, such as a time. */
+    /** A Go type with a custom binary encoding, such as {@code time.Time}. */
     record OpaqueType() implements Type {}
 
-    /** Reads the value of a field, or of one entry of a map. */
+    /** A callback that consumes one struct field or map entry from the input. */
     interface Part<T> {
         void read(T which) throws IOException;
     }
@@ -53,14 +54,17 @@ final class GobReader {
         this.in = in;
     }
 
-    /** Reads the definitions up to the value, which must be a map, and returns its type. The number of its entries follows. */
+    /**
+     * Reads the type definitions, and returns the type of the top-level value, which must be a map. Leaves the input at
+     * the map's entry count.
+     */
     MapType beginMap() throws IOException {
         while (true) {
             in.beginMessage();
             long id = in.signed();
             if (id >= 0) {
                 MapType map = type(id, MapType.class);
-                in.unsigned(); // a value that is no struct is sent like the only field of one
+                in.unsigned(); // a non-struct value is encoded as a struct's only field
                 return map;
             }
             define(-id);
@@ -75,7 +79,7 @@ final class GobReader {
         }
     }
 
-    /** Go omits the fields that have their zero value. */
+    /** Reads a struct, invoking the callback for each encoded field. Go omits fields that have their zero value. */
     void struct(long type, Part<Field> field) throws IOException {
         List<Field> fields = type(type, StructType.class).fields();
         numberedFields(fields.size(), number -> field.read(fields.get(number)));
@@ -86,7 +90,7 @@ final class GobReader {
                 .anyMatch(field -> field.name().equals(name));
     }
 
-    /** Reads the length of a string or of a value that encodes itself. Its bytes follow. */
+    /** Reads the length of a string or a custom-encoded value, and leaves the input at the value's first byte. */
     long length(long type) throws IOException {
         if (type != STRING) {
             type(type, OpaqueType.class);
@@ -131,7 +135,10 @@ final class GobReader {
         return expected.cast(type);
     }
 
-    /** A definition is a struct with one field for each kind of type, of which one is set. */
+    /**
+     * Reads and registers a type definition. A definition is a struct with one field per kind of type, of which exactly
+     * one is set.
+     */
     private void define(long id) throws IOException {
         if (types.size() == TYPES_MAX) {
             throw in.malformed("there are more than " + TYPES_MAX + " types");
@@ -154,7 +161,10 @@ final class GobReader {
                         }));
     }
 
-    /** Reads a definition that has a name and up to two numbers, and returns these. */
+    /**
+     * Reads a non-struct type definition, and returns the up to two integers that follow its name, such as a map's key
+     * and element type IDs.
+     */
     private long[] numbersOfDefinition() throws IOException {
         long[] numbers = new long[2];
         numberedFields(3, number -> {
@@ -185,7 +195,9 @@ final class GobReader {
         return new StructType(fields);
     }
 
-    /** Reads a field of a struct type. The name and the number of a type have the same form. */
+    /**
+     * Reads a name and a type ID. Gob uses this pair both for a struct field and for the header of a type definition.
+     */
     private Field nameAndType() throws IOException {
         StringBuilder name = new StringBuilder();
         long[] type = {0};
@@ -203,7 +215,10 @@ final class GobReader {
         return new Field(name.toString(), type[0]);
     }
 
-    /** Each field follows its distance from the one before, and 0 ends them. */
+    /**
+     * Invokes the callback with the number of each encoded struct field. Field numbers are delta-encoded, and a delta
+     * of 0 ends the struct.
+     */
     private void numberedFields(int count, Part<Integer> field) throws IOException {
         int number = -1;
         for (long distance = in.unsigned(); distance != 0; distance = in.unsigned()) {

@@ -28,19 +28,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the file that a Pushgateway writes with {@code --persistence.file}, one group at a time. For one thread.
+ * Reads the file that a Pushgateway writes with {@code --persistence.file}, one group at a time. Not thread-safe.
  *
- * <p>The file has one value in Go's gob encoding: a map from a key to a group. A group has {@code Labels} and
- * {@code Metrics}, which maps each name to a {@code Timestamp} and a {@code GobbableMetricFamily}, the protobuf message
- * of the family. The two time metrics are among these families. The file has no checksum.
+ * <p>The file contains one value in Go's gob encoding: a map from keys to groups. A group has {@code Labels} and
+ * {@code Metrics}. The latter maps each metric name to a {@code Timestamp} and a {@code GobbableMetricFamily}, the
+ * family's protobuf message. The families include the push time and failure time gauges. The file has no checksum.
  */
 public final class PersistenceFile implements Closeable {
-    /** Go counts seconds from the year 1. */
+    /** The seconds between Go's epoch (the year 1) and the Unix epoch. */
     private static final long SECONDS_BEFORE_UNIX = 62_135_596_800L;
 
     private static final int TIME_BYTES_MIN = 1 + Long.BYTES + Integer.BYTES;
 
-    /** A group exceeds the size that the caller can take. */
+    /** Thrown if a group in the file exceeds the caller's size limit. */
     public static final class GroupTooLargeException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -66,7 +66,7 @@ public final class PersistenceFile implements Closeable {
         this.groupBytesMax = groupBytesMax;
     }
 
-    /** Opens a file for reading only. A running Pushgateway may replace it meanwhile, which does not affect this reader. */
+    /** Opens a persistence file read-only. The reader is unaffected if a running Pushgateway replaces the file. */
     public static PersistenceFile open(Path file, int groupBytesMax) throws IOException {
         try {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -84,9 +84,9 @@ public final class PersistenceFile implements Closeable {
     }
 
     /**
-     * Reads a whole file, so that damage is found before any group is used, and returns the number of its groups.
+     * Reads the whole file to detect corruption before any group is used, and returns the number of groups.
      *
-     * @throws IOException as {@link #next} does
+     * @throws IOException if the file is corrupt or not a persistence file, or a group is too large
      */
     public static long check(Path file, int groupBytesMax) throws IOException {
         try (PersistenceFile opened = open(file, groupBytesMax)) {
@@ -99,9 +99,9 @@ public final class PersistenceFile implements Closeable {
     }
 
     /**
-     * Returns the next group; empty after the last one. An empty file has no groups.
+     * Returns the next group, or empty at the end of the file. An empty file has no groups.
      *
-     * @throws IOException if the file is damaged or of another kind; the message says where
+     * @throws IOException if the file is corrupt or not a persistence file; the message gives the offset
      */
     public Optional<PushgatewayGroup> next() throws IOException {
         try {
@@ -113,7 +113,7 @@ public final class PersistenceFile implements Closeable {
                 return Optional.empty();
             }
             groupsLeft--;
-            gob.skip(groups.key()); // it repeats the labels
+            gob.skip(groups.key()); // the map key only repeats the labels
             return Optional.of(new GroupParts().read(groups.element()));
         } catch (GobInput.MalformedException e) {
             String kind = groups == null
@@ -144,7 +144,7 @@ public final class PersistenceFile implements Closeable {
         stream.close();
     }
 
-    /** Collects the fields of one group. Forks of the Pushgateway have further ones. */
+    /** Parses one group. Skips unknown fields, which Pushgateway forks add. */
     private final class GroupParts {
         private final long begin = in.position();
         private final List<Label> labels = new ArrayList<>();
@@ -160,7 +160,7 @@ public final class PersistenceFile implements Closeable {
                     default -> gob.skip(field.type());
                 }
             });
-            // The gauges are what scrapes have shown. Early versions lack them.
+            // Prefer the time gauges, because scrapes exposed their values. Early Pushgateway versions lack them.
             long pushedAtNanos = takeTime(TimeFamilies.PUSH_TIME.name()).orElse(latestNanos);
             long failedAtNanos = takeTime(TimeFamilies.FAILURE_TIME.name()).orElse(0L);
             try {
@@ -198,7 +198,10 @@ public final class PersistenceFile implements Closeable {
             return family;
         }
 
-        /** Reads the binary form of Go's {@code time.Time}: a version, seconds, nanoseconds, and the time zone. */
+        /**
+         * Converts the binary form of Go's {@code time.Time} (version, seconds, nanoseconds, time zone) to Unix
+         * nanoseconds.
+         */
         private long nanosOf(byte[] time) throws IOException {
             if (time.length < TIME_BYTES_MIN) {
                 throw in.malformed("a time has only " + time.length + " bytes");

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 
 /**
- * A group as a Pushgateway holds it.
+ * A group read from a Pushgateway.
  *
- * @param families without those that the gateway itself adds
- * @param pushedAtNanos time of its last push, in Unix nanoseconds; 0 for never
- * @param failedAtNanos time of its last refused push; 0 for never
+ * @param families the pushed metric families, without the gauges that the Pushgateway adds
+ * @param pushedAtNanos the time of the last push in Unix nanoseconds, or 0 if there was none
+ * @param failedAtNanos the time of the last rejected push in Unix nanoseconds, or 0 if there was none
  */
 public record PushgatewayGroup(GroupingKey key, List<MetricFamily> families, long pushedAtNanos, long failedAtNanos) {
     /** The content type of {@link #body}. */
@@ -26,7 +26,10 @@ public record PushgatewayGroup(GroupingKey key, List<MetricFamily> families, lon
         families = List.copyOf(families);
     }
 
-    /** Returns nanoseconds that convert back to exactly the same seconds. Both are rounded, and not every number of nanoseconds does. */
+    /**
+     * Converts seconds to nanoseconds, choosing a value that converts back to exactly the same seconds if possible.
+     * Plain multiplication does not always round-trip, because both conversions round.
+     */
     public static long nanosOf(double seconds) {
         double nanos = seconds * NANOS_PER_SECOND;
         return (long) DoubleStream.of(nanos, Math.nextUp(nanos), Math.nextDown(nanos))
@@ -35,7 +38,7 @@ public record PushgatewayGroup(GroupingKey key, List<MetricFamily> families, lon
                 .orElse(nanos);
     }
 
-    /** Returns whether the group has the result of a push. Otherwise it only records a failure. */
+    /** Returns whether the group has had a successful push, rather than only a recorded failure. */
     public boolean wasPushed() {
         return pushedAtNanos != 0 || !families.isEmpty();
     }

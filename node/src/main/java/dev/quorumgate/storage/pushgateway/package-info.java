@@ -1,4 +1,4 @@
-/** The data of a Pushgateway: its groups, and the file in which it keeps them. Quorumgate only reads that file. */
+/** Reads the groups in a Prometheus Pushgateway's persistence file. Quorumgate never writes this file. */
 @NullMarked
 package dev.quorumgate.storage.pushgateway;
 

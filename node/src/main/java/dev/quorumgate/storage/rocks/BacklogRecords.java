@@ -12,7 +12,9 @@ import dev.quorumgate.storage.codec.SelectorCodec;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Converts the record of the backlog. */
+/**
+ * Encodes and decodes the store record for the backlog: the deletions and the rule change that are still in progress.
+ */
 final class BacklogRecords {
     private BacklogRecords() {}
 

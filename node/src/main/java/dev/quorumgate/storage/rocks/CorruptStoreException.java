@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The data on disk is not what this program has written. The message names the directory and the problem. */
+/** Thrown if the store's data on disk is corrupt. The message names the directory and the problem. */
 public final class CorruptStoreException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class CorruptStoreException extends IOException {
         super(message, cause);
     }
 
-    /** Like {@link #of}, for records that should have been read from {@code name}. */
+    /** Converts a RocksDB read error to an exception that describes the named store as either corrupt or unreadable. */
     static IOException ofReading(String name, RocksDBException failure) {
         IOException described = of(name + " is damaged: " + failure.getMessage(), failure);
         return described instanceof CorruptStoreException
@@ -25,8 +25,8 @@ public final class CorruptStoreException extends IOException {
     }
 
     /**
-     * Returns the exception for an error of RocksDB. It is damage only if RocksDB reports damage, because the disk can fail for
-     * other reasons.
+     * Wraps a RocksDB error. The result is a {@code CorruptStoreException} only if RocksDB reports corruption, because
+     * a disk can fail for other reasons.
      */
     static IOException of(String message, RocksDBException failure) {
         Status status = failure.getStatus();

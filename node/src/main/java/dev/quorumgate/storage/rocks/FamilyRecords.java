@@ -18,23 +18,26 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The records of the families of one group. A family in a {@link SeriesTree} has a record for each series, so that only changed ones are written. */
+/**
+ * Reads and writes the store records for one group's metric families. A family in a {@link SeriesTree} has one record
+ * per series, so that only changed series are written.
+ */
 final class FamilyRecords {
     private final byte[] groupKey;
     private final List<Map.Entry<String, FamilyRecord>> families = new ArrayList<>();
     private final Map<String, List<Map.Entry<byte[], SeriesValue>>> series = new HashMap<>();
 
-    /** Takes a record, or null in place of one that is deleted. */
+    /** Receives record updates. A null value deletes the record. */
     interface Writer {
         void put(byte[] key, byte @Nullable [] value);
     }
 
-    /** Begins to read the records that follow that of a group. */
+    /** Creates a reader for the family and series records that follow a group's record. */
     FamilyRecords(byte[] groupKey) {
         this.groupKey = groupKey;
     }
 
-    /** Writes what differs between two versions of a family. */
+    /** Writes or deletes a family's record, and the series records that differ between two versions of the family. */
     static void write(byte[] key, @Nullable GroupFamily before, @Nullable GroupFamily after, Writer out) {
         out.put(key, after == null ? null : family(after));
         treeOf(after)

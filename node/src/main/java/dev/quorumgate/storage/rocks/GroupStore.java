@@ -15,9 +15,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** The open database of one node. For one thread at a time. */
+/** An open RocksDB database that persists a node's state view. Not thread-safe. */
 public final class GroupStore implements Closeable {
-    /** Format of the records. A store with a higher version is not opened. */
+    /** The newest supported store format. A store with a higher version is rejected. */
     public static final int FORMAT_VERSION = 6;
 
     private static final int FORMAT_WITHOUT_CHECKS = 5;
@@ -31,10 +31,10 @@ public final class GroupStore implements Closeable {
     private final Options options;
     private final RocksDB database;
     private final WriteBatch batch = new WriteBatch();
-    /** The Raft log is the write-ahead log. */
+    /** Disables RocksDB's write-ahead log, because the Raft log already provides durability. */
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
-    /** The view that the records correspond to; null until they were read. */
+    /** The state view that the database currently contains, or null until the store is loaded. */
     private @Nullable StateView written;
 
     private long memtableBytes;
@@ -46,14 +46,14 @@ public final class GroupStore implements Closeable {
         this.database = database;
     }
 
-    /** The content of a store: the view, and the term of the last entry in it. */
+    /** A state view loaded from a store, and the term of its last applied log entry. */
     public record Content(StateView groups, long appliedTerm) {}
 
     /**
-     * Opens the database in {@code directory}, or creates an empty one.
+     * Opens the database in {@code directory}, creating an empty database if none exists.
      *
-     * @throws CorruptStoreException if it is damaged
-     * @throws IOException if it is in use, or the disk fails
+     * @throws CorruptStoreException if the database is corrupt
+     * @throws IOException if the database is in use, or the disk fails
      */
     public static GroupStore open(Path directory, String clusterId) throws IOException {
         Files.createDirectories(directory);
@@ -68,10 +68,10 @@ public final class GroupStore implements Closeable {
     }
 
     /**
-     * Reads everything, and checks that it is the data that was written.
+     * Loads all records into a state view, and verifies their integrity.
      *
-     * @throws CorruptStoreException if it is not, or belongs to another cluster
-     * @throws NewerFormatException if a newer version has written it
+     * @throws CorruptStoreException if the store is corrupt or belongs to another cluster
+     * @throws NewerFormatException if the store has a newer format
      */
     public Content load() throws IOException {
         String name = "the store in '" + directory + "'";
@@ -82,12 +82,12 @@ public final class GroupStore implements Closeable {
         }
     }
 
-    /** Returns the approximate size in memory and on disk. */
+    /** Returns the approximate total size of the memtables and SST files. */
     public long bytes() {
         return unwrittenBytes() + figure("rocksdb.total-sst-files-size");
     }
 
-    /** Returns the maximum number of bytes that are still to be written to disk. */
+    /** Returns the size of the memtables, which is an upper bound on the bytes still to be flushed to disk. */
     public long unwrittenBytes() {
         return figure("rocksdb.cur-size-all-mem-tables");
     }
@@ -101,9 +101,9 @@ public final class GroupStore implements Closeable {
     }
 
     /**
-     * Writes what has changed since the last call, or since the store was loaded.
+     * Writes the differences between the given state view and the view that was last written or loaded.
      *
-     * @throws IOException if the disk fails; this store is then useless
+     * @throws IOException if the disk fails, which leaves this store unusable
      */
     public void write(StateView groups) throws IOException {
         if (written == null) {
@@ -129,10 +129,10 @@ public final class GroupStore implements Closeable {
     }
 
     /**
-     * Writes the view to disk, and creates a consistent copy in {@code target}, which must not exist. The copy shares files by hard
-     * links.
+     * Writes the state view to disk, and creates a consistent, hard-linked copy of the database in {@code target},
+     * which must not exist.
      *
-     * @param term term of the entry at the applied index of the view
+     * @param term the term of the view's last applied log entry
      */
     public void checkpoint(StateView groups, long term, Path target) throws IOException {
         write(groups);
@@ -147,7 +147,10 @@ public final class GroupStore implements Closeable {
         }
     }
 
-    /** A store has the lowest possible format, so that members of an earlier version can install its snapshots. */
+    /**
+     * Returns the lowest store format that can represent the state view, so that older members can install its
+     * snapshots.
+     */
     private static int formatOf(StateView groups) {
         return switch (groups.format()) {
             case LogFormat.READ_BY_ALL -> FORMAT_WITHOUT_HISTORY;

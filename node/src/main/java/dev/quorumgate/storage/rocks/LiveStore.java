@@ -8,9 +8,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database of a running node, from which snapshots are made. It follows the view at a distance of some seconds: until the next
- * snapshot, the Raft log has everything that is missing here. So a push costs nothing here, and of many pushes to a group only the
- * last one is written. For one thread at a time, except {@link #bytes}.
+ * A running node's write-behind database, from which snapshots are created. The database lags the state view by a few
+ * seconds, which is safe because the Raft log contains everything since the last snapshot. A push therefore causes no
+ * immediate database write, and repeated pushes to a group are coalesced. Not thread-safe, except for {@link #bytes}.
  */
 public final class LiveStore {
     private final Path directory;
@@ -18,7 +18,10 @@ public final class LiveStore {
 
     private @Nullable GroupStore store;
 
-    /** Whether a write has failed. RocksDB then accepts no further ones, and an empty database takes its place. */
+    /**
+     * True after a failed write. RocksDB then rejects further writes, so the next write rebuilds the database from
+     * scratch.
+     */
     private boolean isBroken;
 
     private boolean isClosed = true;
@@ -31,7 +34,7 @@ public final class LiveStore {
         this.clusterId = clusterId;
     }
 
-    /** Replaces the database by a copy of the snapshot, or by an empty one, and reads it. */
+    /** Recreates the database from the snapshot, or empty if there is no snapshot, and loads its state. */
     public GroupStore.Content open(Optional<Path> snapshot) throws IOException {
         close();
         isClosed = false;
@@ -46,12 +49,12 @@ public final class LiveStore {
         return content;
     }
 
-    /** Whether the view is newer than the one that was written last. */
+    /** Returns whether the given state view is newer than the last written view. */
     public boolean isBehind(StateView view) {
         return writtenIndex < view.position().appliedIndex();
     }
 
-    /** Writes what has changed since the last call. Does nothing if the database is closed. */
+    /** Writes the state changes since the last write. Does nothing if the database is closed. */
     public void follow(StateView view) throws IOException {
         if (!isClosed && isBehind(view)) {
             write(view, opened -> opened.write(view));
@@ -62,7 +65,7 @@ public final class LiveStore {
         return isClosed;
     }
 
-    /** Writes the view as a snapshot to {@code target}, which must not exist. */
+    /** Writes the state view as a snapshot to {@code target}, which must not exist. */
     public void checkpoint(StateView view, long term, Path target) throws IOException {
         write(view, opened -> opened.checkpoint(view, term, target));
     }
@@ -86,12 +89,15 @@ public final class LiveStore {
         bytes = opened.bytes();
     }
 
-    /** The number of bytes that a snapshot writes to disk: those in memory, or all if the database must be rebuilt. */
+    /**
+     * Returns the number of bytes that a snapshot would write to disk: the memtables, or the whole database if it must
+     * be rebuilt.
+     */
     public long unwrittenBytes() {
         return store == null || isBroken ? bytes : store.unwrittenBytes();
     }
 
-    /** The size after the last write. */
+    /** Returns the approximate database size as of the last write. */
     public long bytes() {
         return bytes;
     }

@@ -9,8 +9,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads the native library of RocksDB. The launcher usually provides it on {@code java.library.path}. Otherwise, it must be copied from its
- * archive to a file. RocksDB itself would use {@code java.io.tmpdir}, where each killed process leaves 17 MB.
+ * Loads RocksDB's native library. The launcher usually provides the library on {@code java.library.path}; otherwise, it
+ * is extracted from its JAR. RocksDB's default is to extract it to {@code java.io.tmpdir}, where each killed process
+ * leaks 17 MB.
  */
 final class NativeLibrary {
     private static final String PREFIX = "librocksdbjni";
@@ -20,9 +21,9 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     /**
-     * Loads the library. If that needs a copy, the copy is deleted right afterwards.
+     * Loads the native library once per process, and then deletes any copy extracted to the directory.
      *
-     * @param directory a directory in which this process can write
+     * @param directory a writable directory to extract the library to, if necessary
      */
     static synchronized void load(Path directory) throws IOException {
         if (loaded) {
@@ -52,7 +53,7 @@ final class NativeLibrary {
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } catch (UnsatisfiedLinkError | IOException e) {
-            // Files in that directory cannot be executed, or its disk is full. RocksDB's own choice may work.
+            // The directory is mounted noexec, or its disk is full. RocksDB's default location may still work.
         } finally {
             delete(directory);
         }

@@ -2,7 +2,10 @@ package dev.quorumgate.storage.rocks;
 
 import java.io.IOException;
 
-/** A newer version has written the data on disk. The data is not damaged, and another copy would not help. */
+/**
+ * Thrown if the data on disk has a newer format than this version supports. The data is not corrupt, so another copy
+ * would not help.
+ */
 public final class NewerFormatException extends IOException {
     private static final long serialVersionUID = 1L;
 

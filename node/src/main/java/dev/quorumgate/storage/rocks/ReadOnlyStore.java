@@ -11,7 +11,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Reads the records of a store that is not in use. For one thread at a time. */
+/** Reads the records of a RocksDB store that no node is writing to. Not thread-safe. */
 public final class ReadOnlyStore implements RecordCursor, Closeable {
     private final String name;
     private final Options options;
@@ -26,18 +26,18 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     }
 
     /**
-     * The meta record of a store.
+     * A store's cluster ID, format version and log position, as read from its meta record.
      *
-     * @param appliedTerm term of the entry at {@code position}
+     * @param appliedTerm the term of the last applied log entry
      */
     public record About(String clusterId, int formatVersion, long appliedTerm, StateView.Position position) {}
 
     /**
-     * Opens the store in {@code directory}. RocksDB writes a log there, so this must be a copy of a snapshot, not the snapshot
-     * itself.
+     * Opens the store in {@code directory}, which must be a copy of a snapshot, because RocksDB writes a log file
+     * there.
      *
-     * @param origin the snapshot, for messages
-     * @throws CorruptStoreException if the store is damaged
+     * @param origin the path of the original snapshot, for error messages
+     * @throws CorruptStoreException if the store is corrupt
      */
     public static ReadOnlyStore open(Path directory, Path origin) throws IOException {
         NativeLibrary.load(directory);
@@ -52,9 +52,9 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     }
 
     /**
-     * Returns the meta record.
+     * Reads the store's meta record.
      *
-     * @throws CorruptStoreException if it is missing or damaged
+     * @throws CorruptStoreException if the record is missing or corrupt
      */
     public About about() throws IOException {
         try {
@@ -73,10 +73,10 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     }
 
     /**
-     * Reads all tables and compares their checksums.
+     * Verifies the checksums of all SST files, and the store's applied log index.
      *
-     * @param index the log index that the store should hold; with a damaged MANIFEST, it may open at an earlier one
-     * @throws CorruptStoreException if the store is damaged
+     * @param index the expected log index; a store with a corrupt MANIFEST may open at an earlier index
+     * @throws CorruptStoreException if the store is corrupt
      */
     public void verify(long index) throws IOException {
         try {

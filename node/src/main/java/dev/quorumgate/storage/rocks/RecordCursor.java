@@ -2,12 +2,12 @@ package dev.quorumgate.storage.rocks;
 
 import java.io.IOException;
 
-/** Iterates over the records of a store in the order of their keys. For one thread. */
+/** Iterates over a store's records in key order. Not thread-safe. */
 public interface RecordCursor {
     /**
-     * Moves to the next record, at the first call to the first one.
+     * Advances to the next record. The cursor starts before the first record.
      *
-     * @return whether there is one
+     * @return false if there are no more records
      */
     boolean next() throws IOException;
 

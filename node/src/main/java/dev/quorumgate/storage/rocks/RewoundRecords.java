@@ -37,7 +37,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The records of a store, with a {@link TimeRewind} applied to each of their times. For one thread. */
+/**
+ * A cursor that corrects every cluster timestamp in a store's records with a {@link TimeRewind}, for
+ * {@code backup rewind}. Not thread-safe.
+ */
 public final class RewoundRecords implements RecordCursor {
     private static final Set<String> EXPIRY_READINGS = Set.of("renewed_nanos", "clock_start_nanos", "clock_nanos");
 
@@ -45,13 +48,20 @@ public final class RewoundRecords implements RecordCursor {
     private final TimeRewind rewind;
     private final long stateHash;
 
-    /** The id of an open run in a ledger depends on its start. Groups precede ledgers. */
+    /**
+     * Maps the old IDs of open runs to their new IDs, which the run counters need because an ID depends on the run's
+     * start time. Filled from the group records, which precede the run counter records.
+     */
     private final Map<Long, Long> newRunIds = new HashMap<>();
 
     private byte[] groupKey = StoreKeys.meta();
     private byte[] value = {};
 
-    /** @param stateHash for the meta record; see {@link StoreLoader#rehash} */
+    /**
+     * Creates a cursor that rewinds the timestamps in the given records.
+     *
+     * @param stateHash the state hash to write to the meta record; see {@link StoreLoader#rehash}
+     */
     public RewoundRecords(RecordCursor records, TimeRewind rewind, long stateHash) {
         this.records = records;
         this.rewind = rewind;
@@ -148,7 +158,7 @@ public final class RewoundRecords implements RecordCursor {
     private byte[] ledger(LedgerRecord.Builder ledger) {
         for (int id = 0; id < ledger.getOpenCount(); id += 3) {
             Long newId = newRunIds.get(ledger.getOpen(id));
-            // A run that started before the jump has its true deadline.
+            // A run that started before the clock jump already has the correct deadline.
             if (newId == null || newId != ledger.getOpen(id)) {
                 ledger.setOpen(id, newId == null ? ledger.getOpen(id) : newId);
                 ledger.setOpen(id + 1, rewind.deadline(ledger.getOpen(id + 1)));
@@ -197,7 +207,10 @@ public final class RewoundRecords implements RecordCursor {
         return mapped(record).toByteArray();
     }
 
-    /** Finds times by the names of their fields, so a new field needs no code here. */
+    /**
+     * Returns a copy of the message with all timestamps rewound. Timestamp fields are recognized by the suffix
+     * {@code _nanos}, so a new field needs no code here.
+     */
     private Message mapped(Message record) {
         if (record instanceof JobRecord job) {
             return history(job);
@@ -222,7 +235,7 @@ public final class RewoundRecords implements RecordCursor {
         if (content instanceof Long nanos && field.getName().endsWith("_nanos")) {
             return EXPIRY_READINGS.contains(field.getName()) ? rewind.expiryReading(nanos) : rewind.time(nanos);
         }
-        // Messages of other files are settings, whose nanoseconds are durations.
+        // Messages from other .proto files are settings, whose nanosecond fields are durations.
         return content instanceof Message inner
                         && field.getMessageType().getFile().equals(field.getFile())
                 ? mapped(inner)

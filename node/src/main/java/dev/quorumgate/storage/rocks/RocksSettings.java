@@ -6,7 +6,10 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 
-/** Options of the database, including important defaults. One thread at a time writes the database, and it is read only at a start. */
+/**
+ * The RocksDB options, including defaults that matter. They are tuned for a database that has one writer at a time, and
+ * is read only at startup.
+ */
 final class RocksSettings {
     private static final long MEMTABLE_BYTES_MIN = 1L << 20;
     private static final long MEMTABLE_BYTES_MAX = 16L << 20;
@@ -14,25 +17,37 @@ final class RocksSettings {
     private static final int MEMTABLES = 2;
     private static final long BLOCK_CACHE_BYTES = 1L << 20;
 
-    /** Eight times the default: the database is only read in order, and larger blocks compress better. */
+    /**
+     * The block size, eight times RocksDB's default. The database is only read sequentially, and larger blocks compress
+     * better.
+     */
     private static final long BLOCK_BYTES = 32L << 10;
 
-    /** Twice the default. Pushes go to all groups, so each compaction rewrites the whole database. */
+    /**
+     * The number of level-0 files that triggers a compaction, twice RocksDB's default. Pushes are spread over all
+     * groups, so each compaction rewrites the whole database.
+     */
     private static final int FILES_PER_COMPACTION = 8;
 
-    /** Each flush appends to the MANIFEST, and each snapshot copies it. RocksDB raises this limit if the list of live files needs more. */
+    /**
+     * The MANIFEST size limit, which is low because each flush appends to the file and each snapshot copies it. RocksDB
+     * raises the limit if the list of live files needs more space.
+     */
     static final long MANIFEST_BYTES = 64L << 10;
 
     private RocksSettings() {}
 
-    /** Each compaction rewrites the whole database, so only a large one gains from a large memtable. */
+    /**
+     * Returns the memtable size for the given number of series. Each compaction rewrites the whole database, so only a
+     * large database benefits from a large memtable.
+     */
     static long memtableBytes(long series) {
         return Long.highestOneBit(
                 Math.max(MEMTABLE_BYTES_MIN, Math.min(MEMTABLE_BYTES_MAX, MEMTABLE_BYTES_PER_SERIES * series)));
     }
 
     static Options options() {
-        // The options keep the cache itself. This closes only the handle.
+        // The options retain the native cache. Only the Java handle is closed.
         try (LRUCache cache = new LRUCache(BLOCK_CACHE_BYTES)) {
             return options(cache);
         }
@@ -52,7 +67,7 @@ final class RocksSettings {
                 .setLevel0FileNumCompactionTrigger(FILES_PER_COMPACTION)
                 .setMaxOpenFiles(256)
                 .setMaxManifestFileSize(MANIFEST_BYTES)
-                // The next start discards the open database, so it need not be saved when the node stops.
+                // The next startup discards the open database, so it need not be flushed at shutdown.
                 .setAvoidFlushDuringShutdown(true)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Converts the records that exist only in a store with rules. */
+/**
+ * Encodes and decodes the records that exist only in a store with rules: the active rules, idempotency keys, and each
+ * node's recently applied batches.
+ */
 final class RuleRecords {
     private RuleRecords() {}
 

@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts the records of the runs of jobs and groups. */
+/**
+ * Encodes and decodes the store records for job monitoring: push and run histories, run counters and refused pushes.
+ */
 final class RunRecords {
     private RunRecords() {}
 

@@ -9,7 +9,7 @@ import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
 
-/** Converts the records of the senders of OTLP exports. */
+/** Encodes and decodes the store records for OTLP senders and their eviction watermarks. */
 final class SenderRecords {
     private SenderRecords() {}
 

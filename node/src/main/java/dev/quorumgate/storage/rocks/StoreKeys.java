@@ -8,11 +8,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, proposers, backlog, imported keys, deleted series, refused groups, exporters, forgotten exporters, their marks, ledgers, gone groups.
+ * Builds and parses the RocksDB keys of the store's records. The first byte is the record kind, and the kinds sort in
+ * the order in which startup loads them. {@code docs/internals/store.md} lists all kinds.
  *
- * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
- * before anything that can follow in a longer grouping key. A single series has the key of its family, {@code FF}, and its labels.
+ * <p>A group's record, {@code 03 <grouping key> 00 00}, is followed by its families,
+ * {@code 03 <grouping key> 00 00 <name>}. The terminator {@code 00 00} sorts before any continuation of a longer
+ * grouping key. A series key consists of the family's key, {@code FF}, and the series labels.
  */
 final class StoreKeys {
     static final byte META = 1;
@@ -27,13 +28,13 @@ final class StoreKeys {
     static final byte IMPORTED = 10;
     static final byte DELETED_SERIES = 11;
     static final byte REFUSED = 12;
-    static final byte EXPORTER = 13;
-    static final byte FORGOTTEN = 14;
-    static final byte MARKS = 15;
-    static final byte LEDGER = 16;
-    static final byte GONE = 17;
+    static final byte EXPORTER = 13; // OTLP senders
+static final byte FORGOTTEN = 14; // sender eviction watermarks
+static final byte MARKS = 15; // sender tombstones
+static final byte LEDGER = 16; // run counters
+static final byte GONE = 17; // group tombstones
 
-    /** Ends the name of a family, in which UTF-8 never has it. */
+    /** Separates the family name from the labels in a series key. This byte never occurs in UTF-8. */
     private static final byte LABELS = (byte) 0xFF;
 
     private StoreKeys() {}
@@ -46,12 +47,12 @@ final class StoreKeys {
         return key.length == 1 && key[0] == META;
     }
 
-    /** Returns the lowest key of names and groups. */
+    /** Returns the inclusive start of the key range that contains all metric name and group records. */
     static byte[] recordsStart() {
         return new byte[] {NAME};
     }
 
-    /** Returns a key above those of names and groups. */
+    /** Returns the exclusive end of the key range that contains all metric name and group records. */
     static byte[] recordsEnd() {
         return new byte[] {GROUP + 1};
     }
@@ -141,7 +142,11 @@ final class StoreKeys {
         return key;
     }
 
-    /** @param prefix key of a group or of a deleted group */
+    /**
+     * Returns the key of a metric family's record.
+     *
+     * @param prefix the record key of the live or deleted group that contains the family
+     */
     static byte[] family(byte[] prefix, String name) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         byte[] key = Arrays.copyOf(prefix, prefix.length + text.length);
@@ -157,7 +162,7 @@ final class StoreKeys {
                 .array();
     }
 
-    /** Returns the labels in the key of a series; null for the key of a family. */
+    /** Returns the encoded labels in a series key, or null if {@code key} is a family key. */
     static byte @Nullable [] labelsOf(byte[] groupKey, byte[] key) {
         int end = endOfName(groupKey, key);
         return end == key.length ? null : Arrays.copyOfRange(key, end + 1, key.length);
@@ -175,7 +180,10 @@ final class StoreKeys {
         return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
     }
 
-    /** Returns whether a key is of a kind whose records are groups with their families. */
+    /**
+     * Returns whether the key belongs to a record kind that stores metric families: groups, deleted groups or deleted
+     * series.
+     */
     static boolean hasFamilies(byte[] key) {
         return key[0] == GROUP || key[0] == DELETED || key[0] == DELETED_SERIES;
     }
@@ -185,7 +193,7 @@ final class StoreKeys {
         return GroupingKey.decode(Arrays.copyOfRange(groupKey, start, groupKey.length - 2));
     }
 
-    /** Returns whether {@code key} belongs to a family of the group with the key {@code groupKey}. */
+    /** Returns whether {@code key} identifies a family or series in the group whose record key is {@code groupKey}. */
     static boolean isFamilyOf(byte[] groupKey, byte[] key) {
         return key.length > groupKey.length && Arrays.equals(key, 0, groupKey.length, groupKey, 0, groupKey.length);
     }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Creates a view from the records of a store, and checks that they are complete and unchanged. For one use. */
+/** Builds a state view from a store's records, and verifies that they are complete and unmodified. Single-use. */
 public final class StoreLoader {
     private final String name;
     private final String clusterId;
@@ -39,12 +39,12 @@ public final class StoreLoader {
     }
 
     /**
-     * Reads everything.
+     * Loads all records into a state view, and verifies the state hash.
      *
-     * @param name name of the store for messages, such as {@code the store in '…'}
+     * @param name the store's name in error messages, such as {@code the store in '…'}
      * @param clusterId the cluster to which the store must belong
-     * @throws CorruptStoreException if the store is damaged or belongs to another cluster
-     * @throws NewerFormatException if a newer version has written it
+     * @throws CorruptStoreException if the store is corrupt or belongs to another cluster
+     * @throws NewerFormatException if the store has a newer format
      */
     public static GroupStore.Content load(String name, String clusterId, RecordCursor records) throws IOException {
         try {
@@ -67,7 +67,7 @@ public final class StoreLoader {
                 readRest().finish(StoreRecords.position(meta), meta.getLogFormat()), meta.getAppliedTerm());
     }
 
-    /** Returns the position of records that were changed on purpose, with their new state hash. */
+    /** Recomputes the state hash of deliberately modified records, and returns their log position with the new hash. */
     public static StateView.Position rehash(String name, String clusterId, RecordCursor records) throws IOException {
         StoreLoader loader = new StoreLoader(name, clusterId, records);
         loader.advance();
@@ -89,14 +89,17 @@ public final class StoreLoader {
     }
 
     /**
-     * What a store has about jobs beside their stored groups.
+     * The job data that a store contains in addition to its live groups.
      *
-     * @param rules their text; empty if there are none
-     * @param gone the groups that have expired or deleted themselves, and are still expected to run
-     * @param settingsOfJobs those that format 8 has stored, by job
+     * @param rules the rules document, or an empty string if there are no rules
+     * @param gone the tombstones of groups that expired or deleted themselves, but are still expected to run
+     * @param settingsOfJobs the job-wide settings stored by log format 8, by job name
      */
     public record Rest(String rules, List<Group> gone, Map<String, JobRunCounters.Description> settingsOfJobs) {
-        /** Returns the selected gone groups. A job of which only the settings were left gets an empty one. */
+        /**
+         * Returns the selected group tombstones, plus an empty group for each selected job that has only its settings
+         * left.
+         */
         public List<Group> gone(Predicate<GroupingKey> isSelected, Set<String> storedJobs) {
             List<Group> found =
                     gone.stream().filter(group -> isSelected.test(group.key())).toList();
@@ -110,7 +113,10 @@ public final class StoreLoader {
         }
     }
 
-    /** Reads the stored groups one at a time, and builds no view. It throws like {@link #load}, but cannot check the state hash. */
+    /**
+     * Streams the stored groups to the consumer without building a state view, and returns the remaining job data.
+     * Throws the same exceptions as {@link #load}, but cannot verify the state hash.
+     */
     public static Rest readGroups(String name, String clusterId, RecordCursor records, Consumer<Group> taker)
             throws IOException {
         try {

@@ -24,9 +24,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts the values of records to bytes, and back into a {@link ViewBuilder}. */
+/** Encodes and decodes the store's meta, metric name, group and import records. */
 final class StoreRecords {
-    /** Tag and value of the last field of a {@link MetaRecord}. */
+    /** The encoded size (tag and value) of the checksum, which is the last field of a {@link MetaRecord}. */
     private static final int CHECKSUM_BYTES = 1 + Long.BYTES;
 
     private StoreRecords() {}
@@ -53,17 +53,17 @@ final class StoreRecords {
     }
 
     /**
-     * Reads the meta record.
+     * Decodes the meta record, and verifies its checksum.
      *
-     * @throws IllegalStateException if it is damaged
+     * @throws IllegalStateException if the record is corrupt
      */
     static MetaRecord meta(byte[] value) throws InvalidProtocolBufferException {
         MetaRecord meta = MetaRecord.parseFrom(value);
         int end = Math.max(0, value.length - CHECKSUM_BYTES);
         boolean isValid = meta.hasChecksum()
                 ? Arrays.equals(checksum(Arrays.copyOf(value, end)), Arrays.copyOfRange(value, end, value.length))
-                // An earlier version writes no checksum, and none of the newer fields. If there are such fields, the
-                // checksum is damaged.
+                // Older versions write neither a checksum nor newer fields, so an unknown field indicates a corrupt
+                // checksum.
                 : meta.getUnknownFields().asMap().isEmpty();
         if (!isValid) {
             throw new IllegalStateException("the meta record has a wrong checksum");

@@ -14,7 +14,11 @@ final class StoreScan implements RecordCursor, Closeable {
     private final RocksIterator records;
     private boolean begun;
 
-    /** @param name name of the store for messages, such as {@code the store in '…'} */
+    /**
+     * Creates a cursor that is positioned before the first record.
+     *
+     * @param name the store's name in error messages, such as {@code the store in '…'}
+     */
     StoreScan(String name, RocksDB database) {
         this.name = name;
         this.records = database.newIterator(once);

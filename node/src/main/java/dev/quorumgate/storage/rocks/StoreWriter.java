@@ -12,7 +12,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
-/** Creates a store for another cluster from the records of an existing one. For one thread, and for one use. */
+/**
+ * Copies the records of an existing store into a new store with a different cluster ID. Single-use, and not
+ * thread-safe.
+ */
 public final class StoreWriter implements Closeable {
     private final String clusterId;
     private final Options options;
@@ -26,9 +29,10 @@ public final class StoreWriter implements Closeable {
     }
 
     /**
-     * Begins in {@code scratch}, an empty directory that is useless afterwards.
+     * Opens a writer on a temporary database.
      *
-     * @param clusterId the cluster id for the meta record
+     * @param scratch an empty working directory, which can be deleted afterwards
+     * @param clusterId the cluster ID to write to the meta record
      */
     public static StoreWriter open(Path scratch, String clusterId) throws IOException {
         Files.createDirectories(scratch);
@@ -60,7 +64,7 @@ public final class StoreWriter implements Closeable {
                 StoreRecords.position(meta));
     }
 
-    /** Writes everything to disk, as a store in {@code target}, which must not exist. */
+    /** Flushes all records, and creates the finished store in {@code target}, which must not exist. */
     public void finish(Path target) throws IOException {
         try (Checkpoint checkpoint = Checkpoint.create(database)) {
             checkpoint.createCheckpoint(target.toString());

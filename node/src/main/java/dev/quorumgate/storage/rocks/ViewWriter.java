@@ -17,8 +17,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Writes the records that differ between two views. It finds them by comparing the trees of the views, so a record that has changed
- * a hundred times since is written once. For one use.
+ * Writes the records that differ between two state views to RocksDB. The writer compares the views' trees, so a record
+ * that changed many times in between is written only once. Single-use.
  */
 final class ViewWriter {
     private static final int BATCH_BYTES = 1 << 20;
@@ -27,20 +27,27 @@ final class ViewWriter {
     private final WriteOptions options;
     private final WriteBatch batch;
 
-    /** @param batch is cleared and used; the caller closes it */
+    /**
+     * Creates a writer for the given database.
+     *
+     * @param batch a reusable batch, which this writer clears and the caller closes
+     */
     ViewWriter(RocksDB database, WriteOptions options, WriteBatch batch) {
         this.database = database;
         this.options = options;
         this.batch = batch;
     }
 
-    /** Changes the records of {@code before} into those of {@code after}. If that fails, some of them may have changed. */
+    /**
+     * Updates the database from the state {@code before} to the state {@code after}. Not atomic: a failure may leave
+     * some records updated.
+     */
     void write(StateView before, StateView after) throws IOException {
         try {
             batch.clear();
             StateView base = before;
             if (after.byKey().size() < before.byKey().size() / 2) {
-                // one record for the whole range, instead of one for each record that is gone
+                // Write one range deletion instead of one deletion per removed record.
                 batch.deleteRange(StoreKeys.recordsStart(), StoreKeys.recordsEnd());
                 base = StateView.EMPTY;
             }
@@ -148,7 +155,11 @@ final class ViewWriter {
         writeFamilies(key, old == null ? null : old.group(), now == null ? null : now.group());
     }
 
-    /** @param groupKey key of the record of a group or of a deleted group */
+    /**
+     * Writes the metric families that differ between two versions of a group.
+     *
+     * @param groupKey the record key of the live or deleted group
+     */
     private void writeFamilies(byte[] groupKey, @Nullable Group before, @Nullable Group after) {
         familiesOf(after)
                 .visitDifferences(

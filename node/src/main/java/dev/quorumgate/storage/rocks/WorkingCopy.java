@@ -12,15 +12,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the disposable directory of the open database from a checkpoint. */
+/** Creates a disposable copy of a RocksDB checkpoint, which a node can open and write to. */
 public final class WorkingCopy {
     private static final String TABLE_SUFFIX = ".sst";
-    /** Ratis adds such a file for each file of a received snapshot. */
+    /** The suffix of the checksum file that Ratis adds for each file in a received snapshot. */
     private static final String DIGEST_SUFFIX = ".md5";
 
     private WorkingCopy() {}
 
-    /** Replaces {@code live} by a copy of {@code checkpoint}, or by an empty directory if there is none. */
+    /**
+     * Replaces the target directory with a copy of the checkpoint, or with an empty directory if there is no
+     * checkpoint.
+     */
     public static void make(Optional<Path> checkpoint, Path live) throws IOException {
         delete(live);
         Files.createDirectories(live);
@@ -30,14 +33,17 @@ public final class WorkingCopy {
         for (Path file : filesIn(checkpoint.get())) {
             String name = file.getFileName().toString();
             if (name.endsWith(TABLE_SUFFIX)) {
-                linkOrCopy(file, live.resolve(name)); // tables never change
+                linkOrCopy(file, live.resolve(name)); // SST files are immutable
             } else if (!name.endsWith(DIGEST_SUFFIX)) {
-                Files.copy(file, live.resolve(name)); // RocksDB continues to write to the others
+                Files.copy(file, live.resolve(name)); // RocksDB modifies these files
             }
         }
     }
 
-    /** The directory {@code raft} may be on another disk, and some file systems have no hard links. */
+    /**
+     * Hard-links a file, or copies it if linking fails. The Raft directory may be on another disk, and some file
+     * systems have no hard links.
+     */
     private static void linkOrCopy(Path file, Path copy) throws IOException {
         try {
             Files.createLink(copy, file);
