@@ -1,6 +1,6 @@
 package dev.quorumgate.http.json;
 
-/** Writes the JSON around the data of each answer, like the Pushgateway. */
+/** Wraps the data of an {@code /api/v1} response in the Pushgateway's JSON envelope. */
 final class EnvelopeV1 {
     private EnvelopeV1() {}
 

@@ -5,8 +5,8 @@ import tools.jackson.core.io.CharacterEscapes;
 import tools.jackson.core.io.SerializedString;
 
 /**
- * The characters that Go's {@code encoding/json} escapes although JSON does not require it: those with a meaning in HTML, and the
- * two line separators of JavaScript.
+ * Escapes the characters that Go's {@code encoding/json} escapes although JSON does not require it: HTML's special
+ * characters, and JavaScript's line and paragraph separators.
  */
 final class GoEscapes extends CharacterEscapes {
     private static final long serialVersionUID = 1L;
@@ -30,7 +30,10 @@ final class GoEscapes extends CharacterEscapes {
         return ascii.clone();
     }
 
-    /** Called for the characters marked above and for all outside ASCII; null means that the character is not escaped. */
+    /**
+     * Returns the escape sequence of a character, or null to leave it unescaped. Jackson calls this method for ASCII
+     * characters marked {@code ESCAPE_CUSTOM}, and for all non-ASCII characters.
+     */
     @Override
     @SuppressWarnings("NullAway") // Jackson requires null
     public SerializableString getEscapeSequence(int character) {

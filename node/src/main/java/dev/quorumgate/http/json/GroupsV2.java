@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes groups for {@code /api/v2}. Times are in UTC. */
+/** Builds the {@code /api/v2} JSON responses for listing, reading and deleting groups. Times are in UTC. */
 public final class GroupsV2 {
-    /** Maximum number of groups that a dry run names. */
+    /** The maximum number of groups listed in a dry-run response. */
     private static final int NAMED_MAX = 100;
 
     private static final String APPLIED_INDEX = "applied_index";
@@ -34,10 +34,10 @@ public final class GroupsV2 {
     }
 
     /**
-     * Returns one page of a list.
+     * Builds one page of the list of groups that match the query.
      *
-     * @param names rules by which paths are read, also in the other methods
-     * @throws SelectorTooExpensiveException if the patterns of the query take too long
+     * @param names the label name rules, which determine how a group's URL path is encoded
+     * @throws SelectorTooExpensiveException if matching the query's regular expressions takes too long
      */
     public static JsonDocument list(StateView view, GroupQuery query, NameRules names)
             throws SelectorTooExpensiveException {
@@ -61,9 +61,9 @@ public final class GroupsV2 {
     }
 
     /**
-     * Returns one group with its families.
+     * Builds the response that describes one group and its metric families.
      *
-     * @param values whether to include the metrics
+     * @param values true to include each family's series and their values
      */
     public static JsonDocument one(StateView view, Group group, boolean values, NameRules names) {
         return JsonDocument.of(json -> {
@@ -79,12 +79,15 @@ public final class GroupsV2 {
         });
     }
 
-    /** Returns the group with exactly this key. */
     public static Optional<Group> find(StateView view, GroupingKey key) {
         return Optional.ofNullable(view.byKey().get(key));
     }
 
-    /** Returns the groups that a deletion would remove. */
+    /**
+     * Builds the dry-run response that lists the groups that a deletion would remove.
+     *
+     * @param isPartial true if the client may delete groups that it may not scrape, which the list omits
+     */
     public static JsonDocument wouldDelete(StateView view, List<Group> matching, boolean isPartial, NameRules names) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
@@ -105,7 +108,6 @@ public final class GroupsV2 {
         });
     }
 
-    /** Returns the result of a deletion. */
     public static JsonDocument deleted(long groups, int notRestorable) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
@@ -117,7 +119,10 @@ public final class GroupsV2 {
         });
     }
 
-    /** Writes the labels of a group and its path. */
+    /**
+     * Writes a group's {@code labels} and {@code path} properties. The path is null if no URL path can identify the
+     * group.
+     */
     static void writeName(JsonGenerator json, GroupingKey key, NameRules names) {
         MetricJson.writeLabels(json, key.labels());
         json.writeName("path");

@@ -17,7 +17,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes jobs and refused pushes for {@code /api/v2}. Times are in UTC. */
+/** Builds the {@code /api/v2} JSON responses for jobs and refused pushes. Times are in UTC. */
 public final class JobsV2 {
     private static final int NAMED_MAX = 100;
 
@@ -38,14 +38,20 @@ public final class JobsV2 {
         });
     }
 
-    /** Only a job that is asked for by its name has its checks and the outputs of its runs. A list of them would be too large. */
+    /**
+     * Returns the requested page of jobs. Checks and run output are included only if the query names a job, because
+     * they would make a list too large.
+     */
     public static List<Job> page(JobQuery query, JobEvaluator judge, JobList jobs) {
         return jobs.page(query.offset(), query.limit()).stream()
                 .map(job -> query.job().isEmpty() ? job : judge.job(job.name()).orElse(job))
                 .toList();
     }
 
-    /** Returns one element of the list. The command line prints it too, so that the two cannot differ. */
+    /**
+     * Builds one element of the job list. The CLI also uses this method, so that its JSON output always matches the
+     * API.
+     */
     public static JsonDocument job(Job job) {
         return JsonDocument.of(json -> write(json, job, new Timestamps(ZoneOffset.UTC)));
     }
@@ -78,7 +84,11 @@ public final class JobsV2 {
         });
     }
 
-    /** Returns the refused pushes of a job; of all jobs for an empty name. */
+    /**
+     * Builds the list of a job's refused pushes.
+     *
+     * @param job the job name, or an empty string for all jobs
+     */
     public static JsonDocument refusedPushes(ClusterView members, String job) {
         Timestamps times = new Timestamps(ZoneOffset.UTC);
         return JsonDocument.of(json -> {

@@ -10,15 +10,15 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 
 /**
- * An answer in JSON, on one line. It is sent while it is created, and never kept as a whole. Strings are escaped like in Go, see
- * {@link GoEscapes}.
+ * A single-line JSON response body that is generated while it is streamed, so it need not fit in memory. Strings are
+ * escaped as in Go; see {@link GoEscapes}.
  */
 public final class JsonDocument {
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .characterEscapes(new GoEscapes())
             .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
             .disable(JsonWriteFeature.ESCAPE_FORWARD_SLASHES, JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-            // An incomplete document must not look complete, and streams belong to the code that opened them.
+            // A truncated document must not look complete, and the caller owns the stream.
             .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT, StreamWriteFeature.AUTO_CLOSE_TARGET)
             .build();
 

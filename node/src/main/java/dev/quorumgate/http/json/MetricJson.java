@@ -17,18 +17,18 @@ import java.util.function.ToDoubleFunction;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Writes metrics with their values, as objects with sorted keys.
+ * Writes series and their values as JSON objects with sorted keys, in the format of the Pushgateway's query API.
  *
- * <p>The keys are those of the query API of the Pushgateway. A gauge histogram has the form of other histograms, while
- * the Pushgateway returns only {@code "value":"0"}.
+ * <p>Gauge histograms are written like other histograms, whereas the Pushgateway returns only {@code "value":"0"} for
+ * them.
  */
 final class MetricJson {
-    /** The number of buckets or quantiles that are sorted at a time. */
+    /** The maximum number of buckets or quantiles sorted in memory at once. */
     private static final int SORTED_MAX = 4096;
 
     private MetricJson() {}
 
-    /** Writes the metrics of a family as an array. */
+    /** Writes all series of a family as a JSON array. */
     static void writeAll(JsonGenerator json, MetricFamily family) {
         json.writeStartArray();
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
@@ -39,7 +39,11 @@ final class MetricJson {
         json.writeEndArray();
     }
 
-    /** Writes labels, sorted by name, as a property. */
+    /**
+     * Writes the {@code labels} property.
+     *
+     * @param labels the labels, already sorted by name
+     */
     static void writeLabels(JsonGenerator json, List<Label> labels) {
         json.writeName("labels").writeStartObject();
         for (Label label : labels) {
@@ -103,7 +107,10 @@ final class MetricJson {
         json.writeEndArray();
     }
 
-    /** Writes an object that is sorted by the texts of the bounds. A very long list is read once for each part of it. */
+    /**
+     * Writes buckets or quantiles as a JSON object whose keys are their formatted bounds, in string order. To limit
+     * memory use, makes one pass over {@code elements} for every {@link #SORTED_MAX} keys.
+     */
     private static <T> void writeMap(
             JsonGenerator json,
             String name,

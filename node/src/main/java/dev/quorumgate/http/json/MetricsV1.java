@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * The answer to {@code GET /api/v1/metrics}: all groups in the order of their keys, with all metrics. As in the Pushgateway,
- * fixed keys and names of families share an object. The fixed keys take precedence.
+ * Builds the response to {@code GET /api/v1/metrics}: all groups with their metrics, sorted by grouping key. As in the
+ * Pushgateway, a group's JSON object contains both fixed keys, such as {@code labels}, and family names. A fixed key
+ * hides a family of the same name.
  */
 public final class MetricsV1 {
     private static final String LABELS = "labels";
@@ -30,7 +31,7 @@ public final class MetricsV1 {
         this.timestamps = new Timestamps(zone);
     }
 
-    /** Returns all groups of a view, with times in {@code zone}. */
+    /** Returns a document with all groups of the state view, and with times in {@code zone}. */
     public static JsonDocument of(StateView groups, ZoneId zone) {
         return EnvelopeV1.of(json -> new MetricsV1(json, zone).writeGroups(groups));
     }
@@ -59,7 +60,10 @@ public final class MetricsV1 {
         json.writeEndObject();
     }
 
-    /** Returns when a family was written. The two families of the gateway are derived data, and have no time of their own. */
+    /**
+     * Returns a family's last write time in Unix nanoseconds. The generated push time and failure time gauges have no
+     * stored write time, so theirs is derived from the group.
+     */
     private static long writtenAt(Group group, GroupFamily held) {
         if (!TimeFamilies.reserves(held.family().name())) {
             return held.pushedAtNanos();
@@ -67,8 +71,11 @@ public final class MetricsV1 {
         long pushed = group.pushTimeNanos();
         long failed = group.failure().timeNanos();
         boolean isPushTime = held.family().name().equals(TimeFamilies.PUSH_TIME.name());
-        // Both have existed since the first push, whether it succeeded or not.
-        return isPushTime ? (pushed == 0 ? failed : pushed) : (failed == 0 ? pushed : failed);
+        // Both gauges exist from the first push on, even if that push failed.
+        if (isPushTime) {
+            return pushed == 0 ? failed : pushed;
+        }
+        return failed == 0 ? pushed : failed;
     }
 
     private void write(MetricFamily family, long writtenAtNanos) {

@@ -3,17 +3,20 @@ package dev.quorumgate.http.json;
 import dev.quorumgate.metrics.format.NativeSchemas;
 
 /**
- * Bounds of the exponential buckets of native histograms. Those of schema {@code s} are the powers of 2^(2^-s).
+ * Computes the bucket bounds of native histograms. For schema {@code s}, the bounds are the powers of 2^(2^-s).
  *
- * <p>Prometheus takes them from a table of doubles that are not always the nearest ones. The products here give exactly the same
- * numbers. {@code SameApiAsPushgatewayTest} compares all of them.
+ * <p>Prometheus reads the bounds from a table whose values are not always the nearest doubles. This class reproduces
+ * that table exactly, which {@code SameApiAsPushgatewayTest} verifies for every bound.
  */
 final class NativeBounds {
 
-    /** An exponent above that of every double. */
+    /** The limit to which exponents are clamped, beyond the exponent range of a double. */
     private static final int EXPONENT_END = 5000;
 
-    /** For each schema, the factor between consecutive bounds. The root of two is one bit below the nearest double. */
+    /**
+     * The ratio of consecutive bounds, indexed by schema. To match Prometheus, the square root of two is one ulp below
+     * the nearest double.
+     */
     private static final double[] FACTORS = new double[NativeSchemas.MAX + 1];
 
     static {
@@ -25,7 +28,7 @@ final class NativeBounds {
 
     private NativeBounds() {}
 
-    /** Returns the upper bound of the bucket at {@code index}. The lower bound is the upper one of the bucket before. */
+    /** Returns the upper bound of the bucket at {@code index}, which is also the lower bound of the next bucket. */
     static double upper(int index, int schema) {
         if (schema <= 0) {
             return scaled(1, (long) index << -schema);
@@ -40,7 +43,10 @@ final class NativeBounds {
         return scaled(fraction * 2, index >> schema);
     }
 
-    /** In Prometheus, the last bound below infinity is finite, so that the largest double is in a bucket. */
+    /**
+     * Returns {@code fraction * 2^exponent}. As in Prometheus, 2^1024 becomes {@link Double#MAX_VALUE}, so that the
+     * largest double falls into a finite bucket.
+     */
     private static double scaled(double fraction, long exponent) {
         if (fraction == 1 && exponent == Double.MAX_EXPONENT + 1) {
             return Double.MAX_VALUE;

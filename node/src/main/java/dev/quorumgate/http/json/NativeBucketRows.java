@@ -9,37 +9,38 @@ import java.util.Iterator;
 import java.util.function.Consumer;
 
 /**
- * The buckets of a native histogram as rows with boundary rule, lower bound, upper bound and count: the negative ones from the
- * lowest, the zero bucket, the positive ones. Empty buckets are left out.
- *
- * <p>These are the rows in the query API of the Pushgateway. The rule says which bounds belong to a bucket: 0 the upper
- * one, 1 the lower one, and 3 both.
+ * Converts the buckets of a native histogram to the rows of the Pushgateway's query API. Rows are in ascending order:
+ * negative buckets, the zero bucket, then positive buckets. Empty buckets are omitted.
  */
 public final class NativeBucketRows {
     private static final int LOWER_EXCLUSIVE = 0;
     private static final int UPPER_EXCLUSIVE = 1;
     private static final int INCLUSIVE = 3;
 
-    /** The number of negative buckets that are reversed at a time. */
+    /** The maximum number of negative buckets buffered at once to reverse their order. */
     private static final int REVERSED_MAX = 4096;
 
     private NativeBucketRows() {}
 
     /**
-     * A bucket that is not empty.
+     * A non-empty bucket of a native histogram.
      *
-     * @param rule number for the bounds that belong to the bucket, as in the Pushgateway
-     * @param count a whole number, or any number in a floating-point histogram
+     * @param rule the Pushgateway's code for which bounds are inclusive: 0 for the upper bound, 1 for the lower bound,
+     *     3 for both
+     * @param count the formatted observation count, which is an integer except in float histograms
      */
     public record Row(int rule, double lower, double upper, String count) {}
 
-    /** Returns whether the Pushgateway shows the native buckets of a histogram, and not the classic ones. */
+    /**
+     * Returns true if the histogram has native bucket spans, in which case the Pushgateway shows native buckets instead
+     * of classic buckets.
+     */
     public static boolean isNative(StoredDistribution histogram) {
         return histogram.positive().spans().iterator().hasNext()
                 || histogram.negative().spans().iterator().hasNext();
     }
 
-    /** Visits the rows of a native histogram. */
+    /** Visits the non-empty buckets of a native histogram in ascending order. */
     public static void forEach(StoredDistribution histogram, Consumer<Row> action) {
         Histogram numbers = histogram.numbers();
         boolean floats = numbers.getSampleCountFloat() > 0 || numbers.getZeroCountFloat() > 0;
@@ -60,7 +61,7 @@ public final class NativeBucketRows {
         }
     }
 
-    /** The lowest negative bucket is stored last. */
+    /** Visits the negative buckets in ascending order, which is the reverse of their stored order. */
     private static void forEachNegative(
             StoredDistribution.Side side, boolean floats, int schema, Consumer<Row> action) {
         int count = 0;
@@ -83,7 +84,7 @@ public final class NativeBucketRows {
         }
     }
 
-    /** A cursor over the buckets of one sign that are not empty. */
+    /** A cursor over the non-empty buckets on the positive or negative side of a histogram. */
     private static final class Buckets {
         private final Iterator<BucketSpan> spans;
         private final Iterator<Long> deltas;

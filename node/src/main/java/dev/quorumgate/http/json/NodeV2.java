@@ -14,18 +14,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes the data that a node has about itself and its cluster, without requests to other nodes. */
+/** Builds the {@code /api/v2} JSON responses for node and cluster status, using only local data. */
 public final class NodeV2 {
     private NodeV2() {}
 
     /**
-     * Returns the cluster as a node sees it.
+     * Builds the response that describes the cluster as this node sees it.
      *
-     * @param node name of the node
-     * @param initial the members from its flags or its data directory, which are used until the current ones are known
-     * @param status empty while the node is starting
-     * @param unreadyBecause empty if the node is ready for requests
-     * @param unhealthyBecause empty if the node is healthy
+     * @param node this node's name
+     * @param initial the members from the flags or the data directory, used until the current membership is known
+     * @param status the Raft status, or empty during startup
+     * @param unreadyBecause the reason why the node is not ready, or empty if it is ready
+     * @param unhealthyBecause the reason why the node is unhealthy, or empty if it is healthy
      */
     public static JsonDocument cluster(
             String node,
@@ -80,10 +80,10 @@ public final class NodeV2 {
     }
 
     /**
-     * Returns the version, platform and flags of a node.
+     * Builds the response with this node's build information, uptime, flags, and group and series counts.
      *
-     * @param build build information by name, such as {@code version}
-     * @param now current time, to compute how long the node has been running
+     * @param build the build information, with keys such as {@code version}
+     * @param now the current time, used to compute the uptime
      */
     public static JsonDocument status(
             Map<String, String> build, Map<String, String> flags, Instant startedAt, Instant now, StateView latest) {

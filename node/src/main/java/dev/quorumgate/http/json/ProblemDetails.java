@@ -3,18 +3,18 @@ package dev.quorumgate.http.json;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** An error as {@code application/problem+json}. Source: RFC 9457. */
+/** Builds error responses in the {@code application/problem+json} format of RFC 9457. */
 public final class ProblemDetails {
     public static final String CONTENT_TYPE = "application/problem+json";
 
     private ProblemDetails() {}
 
     /**
-     * Returns an error.
+     * Returns the problem details document for an HTTP error.
      *
-     * @param title title of the status
-     * @param detail the problem and advice
-     * @param members further members: texts, whole numbers, or maps of texts
+     * @param title the reason phrase of the status code
+     * @param detail a description of the problem and its remedy
+     * @param members the extension members, whose values are strings, integers or maps of strings
      */
     public static JsonDocument of(int status, String title, String detail, SortedMap<String, Object> members) {
         return JsonDocument.of(json -> {

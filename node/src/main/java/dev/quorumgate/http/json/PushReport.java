@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes the results of pushes to several groups, or of a dry run. */
+/** Builds the JSON response to a multi-group push or its dry run. */
 public final class PushReport {
     private PushReport() {}
 
-    /** Returns the results of stored pushes. */
+    /** Builds the response to a request whose pushes were all stored. */
     public static JsonDocument stored(List<GroupingKey> keys, NameRules names) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
@@ -37,7 +37,7 @@ public final class PushReport {
         });
     }
 
-    /** Returns the results that pushes would have. */
+    /** Builds the dry-run response, which reports the outcome that each push would have. */
     public static JsonDocument tried(DryRun run, NameRules names) {
         List<Command.Push> pushes = run.pushes();
         Outcome outcome = run.outcome();
@@ -64,7 +64,11 @@ public final class PushReport {
         });
     }
 
-    /** Writes the effect of a push on its group, together with the other pushes of the request. */
+    /**
+     * Writes which families a push adds, replaces and removes in its group.
+     *
+     * @param after the state after all pushes of the request
+     */
     private static void writeEffect(JsonGenerator json, StateView before, StateView after, Command.Push push) {
         Set<String> held = names(before, push.key());
         Set<String> kept = names(after, push.key());

@@ -27,8 +27,8 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Pushes to several groups in one request: {@code {"pushes":[{"labels":{"job":"x"},"method":"PUT","body":"m 1\n"}]}}. Unknown
- * keys are refused, so that a misspelled one is not ignored.
+ * Parses the JSON body of a multi-group push, such as {@code {"pushes":[{"labels":{"job":"x"},"method":"PUT","body":"m
+ * 1\n"}]}}. Unknown keys are rejected, so that a typo is not silently ignored.
  */
 public final class PushRequest {
     private static final int PUSHES_MAX = 1000;
@@ -42,10 +42,10 @@ public final class PushRequest {
     }
 
     /**
-     * Reads a request.
+     * Parses a request body into its pushes.
      *
-     * @param bytesMax maximum length of each text in it
-     * @throws InvalidParameterException if the request is not JSON, or has another structure
+     * @param bytesMax the maximum length of a JSON string in the body
+     * @throws InvalidParameterException if the body is not valid JSON or has the wrong structure
      */
     public static List<MultiPushItem> parse(InputStream in, int bytesMax) throws InvalidParameterException {
         JsonFactory factory = JsonFactory.builder()
@@ -60,10 +60,9 @@ public final class PushRequest {
         try (JsonParser json = factory.createParser(ObjectReadContext.empty(), text)) {
             return new PushRequest(json).pushes();
         } catch (JacksonIOException e) {
-            // Other errors are impossible with bytes in memory.
+            // The body is in memory, so an I/O error can only come from the UTF-8 decoder.
             throw new InvalidParameterException("body", "the body is not valid JSON: it is not UTF-8");
         } catch (JacksonException e) {
-            // Reading from memory cannot fail, so the error is in the bytes themselves.
             throw new InvalidParameterException(
                     "body", "the body is not valid JSON: " + place(e) + shown(e.getOriginalMessage()));
         }
@@ -76,7 +75,10 @@ public final class PushRequest {
                 : "line " + location.getLineNr() + ", column " + location.getColumnNr() + ": ";
     }
 
-    /** A text from a request may have megabytes, or halves of surrogate pairs, which cannot be written. */
+    /**
+     * Makes request text safe for an error message by truncating it and replacing unpaired surrogates, which cannot be
+     * encoded.
+     */
     private static String shown(@Nullable String text) {
         String whole = String.valueOf(text);
         String excerpt = whole.length() <= SHOWN_MAX ? whole : whole.substring(0, SHOWN_MAX) + "…";
@@ -181,7 +183,7 @@ public final class PushRequest {
         return text;
     }
 
-    /** An escape can represent half a surrogate pair. */
+    /** Rejects a string with an unpaired surrogate, which a JSON escape sequence can produce. */
     private static void requireWellFormed(String at, String text) throws InvalidParameterException {
         if (!Utf16.isWellFormed(text)) {
             throw new InvalidParameterException(at, at + ": a lone surrogate, which is not a character");

@@ -3,11 +3,11 @@ package dev.quorumgate.http.json;
 import dev.quorumgate.gateway.query.SeriesQuery;
 import dev.quorumgate.state.command.Outcome;
 
-/** Writes the results of deleting series for {@code /api/v2}. */
+/** Builds the {@code /api/v2} JSON responses for series deletions. */
 public final class SeriesV2 {
     private SeriesV2() {}
 
-    /** Returns the series that a deletion would remove. */
+    /** Builds the dry-run response that lists the series that a deletion would remove. */
     public static JsonDocument wouldDelete(SeriesQuery.Found found) {
         return JsonDocument.of(json -> {
             json.writeStartObject();

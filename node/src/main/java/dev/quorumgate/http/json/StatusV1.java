@@ -4,16 +4,16 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.SortedMap;
 
-/** The answer to {@code GET /api/v1/status}. */
+/** Builds the response to {@code GET /api/v1/status}. */
 public final class StatusV1 {
     private StatusV1() {}
 
     /**
-     * Returns the status of a node.
+     * Returns the status document of a node.
      *
-     * @param build build information with the keys of the Pushgateway, such as {@code version}
-     * @param flags current values by names without dashes
-     * @param zone time zone for the time of the start
+     * @param build the build information, with the Pushgateway's keys, such as {@code version}
+     * @param flags the current flag values, keyed by flag name without leading dashes
+     * @param zone the time zone in which the start time is formatted
      */
     public static JsonDocument of(
             SortedMap<String, String> build, SortedMap<String, String> flags, Instant startedAt, ZoneId zone) {

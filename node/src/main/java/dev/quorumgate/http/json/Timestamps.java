@@ -9,8 +9,8 @@ import java.time.temporal.ChronoField;
 import java.util.Locale;
 
 /**
- * Formats times as RFC 3339 in one time zone, without zeros at the end of the fraction: {@code 2026-05-27T10:00:01.5Z}. For one
- * thread.
+ * Formats times as RFC 3339 in a fixed time zone, without trailing zeros in the fraction:
+ * {@code 2026-05-27T10:00:01.5Z}. Not thread-safe.
  */
 public final class Timestamps {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -23,7 +23,7 @@ public final class Timestamps {
 
     private final ZoneId zone;
 
-    /** The families of a group usually have the same time. */
+    /** The most recently formatted time. It is cached because a group's families usually share one push time. */
     private long lastNanos;
 
     private String last;
@@ -33,7 +33,7 @@ public final class Timestamps {
         this.last = format(Instant.EPOCH);
     }
 
-    /** Formats a time in Unix nanoseconds. */
+    /** Formats a time given in Unix nanoseconds. */
     public String format(long nanos) {
         if (nanos != lastNanos) {
             lastNanos = nanos;

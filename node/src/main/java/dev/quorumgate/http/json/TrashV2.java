@@ -6,7 +6,7 @@ import dev.quorumgate.state.command.Outcome;
 import java.time.ZoneOffset;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes deletions and the results of restores for {@code /api/v2}. */
+/** Builds the {@code /api/v2} JSON responses for listing the trash and restoring from it. */
 public final class TrashV2 {
     private static final int NAMED_MAX = 10;
 

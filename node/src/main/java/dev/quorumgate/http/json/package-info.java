@@ -1,7 +1,7 @@
 /**
- * The JSON of the HTTP API: {@code /api/v1}, like that of the Pushgateway, and {@code /api/v2}. This package creates
- * documents from values, and does not use the server. Start at {@link dev.quorumgate.http.json.JsonDocument}, the type
- * of every answer. {@code docs/internals/json-api.md} explains the decisions.
+ * The JSON bodies of the Pushgateway-compatible {@code /api/v1} and of {@code /api/v2}. This package does not depend on
+ * the HTTP server. Start at {@link dev.quorumgate.http.json.JsonDocument}, the type of every response body.
+ * {@code docs/internals/json-api.md} explains the design.
  */
 @NullMarked
 package dev.quorumgate.http.json;

@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the gRPC calls that export metrics. A message is asked for only once its client may push, and has its turn. */
+/**
+ * Handles OTLP metrics exports over gRPC. The request message is read only after the client is authorized and the call
+ * has a permit from the push queue.
+ */
 final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsServiceResponse> {
     private static final Logger logger = LoggerFactory.getLogger(ExportCalls.class);
 
@@ -146,7 +149,10 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         call.close(failure == null ? Status.OK : statusOf(Futures.cause(failure)), new Metadata());
     }
 
-    /** SDKs repeat an export after UNAVAILABLE. Some also do so after RESOURCE_EXHAUSTED, which would be in vain for a large one. */
+    /**
+     * Maps an export failure to a gRPC status. Temporary failures become UNAVAILABLE, which SDKs retry.
+     * RESOURCE_EXHAUSTED is avoided because some SDKs retry it too, which is futile for an oversized export.
+     */
     private static Status statusOf(Throwable failure) {
         if (failure instanceof RequestException refusal) {
             Status status = refusal.reason().isTemporary()

@@ -16,11 +16,15 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.util.function.Supplier;
 
 /**
- * Gives each call an {@link InboundMessage}, and shows it the frames of that call. gRPC cannot pause a message that it has begun to read, and
- * does not report its length in advance. So only the frames show how much memory a call must wait for.
+ * Attaches an {@link InboundMessage} to each gRPC call, and reports the call's HTTP/2 data frames to it. gRPC neither
+ * reports a message's length in advance nor can pause a message that it has started to read, so only the frames reveal
+ * how much memory a call must reserve.
  */
 final class InboundFrameTracker extends ServerStreamTracer.Factory implements ProtocolNegotiator {
-    /** gRPC creates the tracer of a call while it handles the frame with the headers, but does not name the stream. */
+    /**
+     * Passes a new call's message to the frame listener. gRPC creates the call's tracer while handling the HEADERS
+     * frame, but does not identify the HTTP/2 stream.
+     */
     private static final ThreadLocal<InboundMessage> CREATED = new ThreadLocal<>();
 
     private final ProtocolNegotiator transport;

@@ -20,18 +20,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The request of one gRPC call on its way. It waits for its memory and its turn like a body of HTTP. Thread-safe. */
+/**
+ * The request message of one gRPC call while it is being received. Like an HTTP request body, it waits for a memory
+ * reservation and for a permit from the push queue. Thread-safe.
+ */
 final class InboundMessage extends ServerStreamTracer {
-    /** That of the present call. */
+    /** The gRPC context key for the current call's message. */
     static final Context.Key<InboundMessage> CURRENT = Context.key("arriving message");
 
-    /** Longer than the timeout of any SDK. The time in the queue does not count. */
+    /** The timeout for receiving the message, excluding time in the push queue. It exceeds the timeout of any SDK. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** A call that has sent only its headers keeps a slot in the queue, unless another request needs it. */
+    /**
+     * How long a call that has sent only headers keeps its slot in the push queue, unless another request needs the
+     * slot.
+     */
     private static final Duration PREFIX_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A message begins with a flag for compression, and its length. */
+    /** The size of the gRPC message prefix, which holds a compression flag and the message length. */
     private static final int PREFIX_BYTES = 5;
 
     private static final int BLOCK_BYTES = 8 << 10;
@@ -64,7 +70,10 @@ final class InboundMessage extends ServerStreamTracer {
         return context.withValue(CURRENT, this);
     }
 
-    /** Notes a frame, which gRPC keeps until the message is asked for. One thread calls this. */
+    /**
+     * Counts the bytes of a data frame, and parses the message prefix. gRPC buffers the frame until the message is
+     * requested. Must be called from a single thread.
+     */
     void notice(ByteBuffer frame, boolean isLast) {
         synchronized (this) {
             receivedBytes += frame.remaining();
@@ -97,7 +106,11 @@ final class InboundMessage extends ServerStreamTracer {
         }
     }
 
-    /** The future completes when the message has its memory, or with false if the call can only be refused. */
+    /**
+     * Waits for the message prefix, and then reserves memory for the message.
+     *
+     * @return a future that completes with true once the memory is reserved, or with false if the call must be rejected
+     */
     CompletableFuture<Boolean> makeRoom() {
         ticket.offerUntil(announced);
         return announced
@@ -115,7 +128,11 @@ final class InboundMessage extends ServerStreamTracer {
                 });
     }
 
-    /** @param request asks gRPC for the message */
+    /**
+     * Returns the message as a request body that is read on demand.
+     *
+     * @param request the callback that requests the message from gRPC
+     */
     RawBody body(Runnable request) {
         return new RawBody(isCompressed ? "gzip" : "", () -> {
             ticket.requireTurn();
@@ -143,7 +160,7 @@ final class InboundMessage extends ServerStreamTracer {
                 : new RequestException(RefusalReason.TIMEOUT, "the request arrived too slowly; nothing was stored");
     }
 
-    /** Copies the message, which gRPC has received completely. */
+    /** Copies the message after gRPC has received all of it. */
     void read(InputStream message) {
         ByteBuilder all = new ByteBuilder((int) length);
         byte[] block = new byte[BLOCK_BYTES];
@@ -162,7 +179,7 @@ final class InboundMessage extends ServerStreamTracer {
         end("the call ended before its request was received");
     }
 
-    /** Gives up, unless the message has arrived. */
+    /** Rejects the request as malformed, unless the message has already been received. */
     void end(String why) {
         if (!bytes.isDone()) {
             fail(new RequestException(RefusalReason.MALFORMED, why + "; nothing was stored"));

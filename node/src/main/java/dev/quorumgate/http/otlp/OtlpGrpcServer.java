@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port for OTLP over gRPC. It has its own threads, so that its clients cannot delay the calls between the nodes. */
+/** The server for OTLP over gRPC. It has its own threads, so that its clients cannot delay RPCs between nodes. */
 public final class OtlpGrpcServer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(OtlpGrpcServer.class);
 
@@ -51,7 +51,7 @@ public final class OtlpGrpcServer implements Closeable {
     private static final int THREADS =
             Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
 
-    /** Leaves a request as bytes, so that it is parsed within the memory for pushes. */
+    /** A marshaller that leaves requests unparsed, so that they can be parsed within the memory budget for pushes. */
     private static final MethodDescriptor.Marshaller<InputStream> UNPARSED = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(InputStream value) {
@@ -64,7 +64,10 @@ public final class OtlpGrpcServer implements Closeable {
         }
     };
 
-    /** Leaves a request compressed, for the same reason. */
+    /**
+     * A decompressor that leaves requests compressed, so that they can be decompressed within the memory budget for
+     * pushes.
+     */
     private static final Decompressor STILL_GZIP = new Decompressor() {
         @Override
         public String getMessageEncoding() {
@@ -84,9 +87,9 @@ public final class OtlpGrpcServer implements Closeable {
     private final Server server;
 
     /**
-     * Begins to listen.
+     * Starts the server.
      *
-     * @param http shares its limits with this port
+     * @param http the HTTP server, whose connection limit this server shares
      * @throws IOException if the address cannot be bound
      */
     public OtlpGrpcServer(
@@ -153,7 +156,7 @@ public final class OtlpGrpcServer implements Closeable {
     }
 
     private static void limit(NettyServerBuilder builder, HttpServer http) {
-        // InboundMessage has the real limit. That of gRPC would close the whole connection.
+        // InboundMessage enforces the size limit, because exceeding gRPC's limit would close the whole connection.
         builder.maxInboundMessageSize(Integer.MAX_VALUE)
                 .decompressorRegistry(DecompressorRegistry.getDefaultInstance().with(STILL_GZIP, true))
                 .addTransportFilter(new ConnectionLimit(http))
@@ -174,7 +177,10 @@ public final class OtlpGrpcServer implements Closeable {
         }
     }
 
-    /** gRPC closes a connection whose filter throws. */
+    /**
+     * Counts gRPC connections toward the HTTP server's connection limit. Above the limit, the filter throws, which
+     * makes gRPC close the connection.
+     */
     private static final class ConnectionLimit extends ServerTransportFilter {
         private static final Attributes.Key<Boolean> COUNTED = Attributes.Key.create("counted");
 
@@ -204,7 +210,7 @@ public final class OtlpGrpcServer implements Closeable {
         return server.getPort();
     }
 
-    /** Refuses new calls, and waits for the others as long as the web server does. */
+    /** Rejects new calls, and waits for in-flight calls up to the HTTP server's shutdown timeout. */
     @Override
     public void close() {
         server.shutdown();

@@ -13,17 +13,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** Passes an export to the {@link PushService}, and turns its result into the response of OTLP, over HTTP and over gRPC. Thread-safe. */
+/**
+ * Passes OTLP exports to the {@link PushService}, and converts the results to OTLP responses, for both HTTP and gRPC.
+ * Thread-safe.
+ */
 public record OtlpReceiver(PushService service) {
 
-    /** The future fails with {@link RequestException} if the export is refused as a whole. */
+    /** Stores an OTLP export. The future fails with {@link RequestException} if the whole export is rejected. */
     CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
         return service.export(client, encoding, body);
     }
 
     /**
-     * Reports a partial success only if points were rejected. OTLP also allows one for warnings, but the Go SDK returns
-     * it as an error, which would fail a job whose metrics were all stored.
+     * Builds the OTLP response, which reports a partial success only if data points were rejected. OTLP also allows a
+     * partial success for warnings, but the Go SDK treats it as an error, which would fail a job whose metrics were all
+     * stored.
      */
     static ExportMetricsServiceResponse response(ExportResult result) {
         ExportMetricsServiceResponse.Builder response = ExportMetricsServiceResponse.newBuilder();
@@ -37,7 +41,10 @@ public record OtlpReceiver(PushService service) {
         return response.build();
     }
 
-    /** Returns the answer to {@code traces} or {@code logs}, which SDKs send to the same endpoint by default. */
+    /**
+     * Returns the error message for {@code traces} or {@code logs}, which SDKs send to the same endpoint as metrics by
+     * default.
+     */
     static String onlyMetrics(String signal) {
         return "this gateway accepts only metrics; set OTEL_" + signal.toUpperCase(Locale.ROOT)
                 + "_EXPORTER=none, or send " + signal + " elsewhere with OTEL_EXPORTER_OTLP_"

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** OTLP over HTTP. */
+/** Handles OTLP exports over HTTP. */
 public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
     private static final Set<String> COMPRESSIONS = Set.of("", "identity", "gzip", "snappy");
 
@@ -40,7 +40,10 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
         }));
     }
 
-    /** Returns the handler for {@code traces} or {@code logs}. These are no refused pushes, because the metrics of their sender arrive. */
+    /**
+     * Returns a handler that rejects {@code traces} or {@code logs}. These requests are not recorded as refused pushes,
+     * because the sender's metrics still arrive.
+     */
     public static Handler refusing(String signal) {
         return ctx -> ErrorResponses.send(
                 new RequestException(RefusalReason.NOT_FOUND, OtlpReceiver.onlyMetrics(signal)), ctx);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives each new gRPC connection the TLS of the present web configuration. */
+/** Applies the TLS settings of the current web configuration to each new gRPC connection. */
 final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final Logger logger = LoggerFactory.getLogger(WebTlsNegotiator.class);
 
@@ -36,7 +36,11 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
 
     private volatile InternalProtocolNegotiator.ProtocolNegotiator current;
 
-    /** @param state which has TLS */
+    /**
+     * Creates the negotiator.
+     *
+     * @param state the loaded web configuration, which must enable TLS
+     */
     WebTlsNegotiator(WebConfigFile.State state) throws GeneralSecurityException {
         this.current = negotiator(state);
     }
@@ -73,7 +77,7 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
         });
     }
 
-    /** Unlike Jetty's default suites, Netty's lack ChaCha20. */
+    /** Selects the cipher suites to enable. Adds ChaCha20 to Netty's defaults, because Jetty's defaults include it. */
     private static String[] enabledSuites(
             @Nullable Iterable<String> configured, List<String> defaults, Set<String> supported) {
         List<String> withChaCha20 = Stream.concat(defaults.stream(), Stream.of(CipherOrder.CHACHA20))

@@ -1,4 +1,7 @@
-/** OTLP over HTTP and over gRPC. Both have the passwords, the TLS and the limits of pushes. */
+/**
+ * Receives OTLP exports over HTTP and gRPC. Both transports use the same authentication, TLS settings and limits as
+ * pushes.
+ */
 @NullMarked
 package dev.quorumgate.http.otlp;
 

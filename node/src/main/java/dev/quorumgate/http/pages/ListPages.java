@@ -33,7 +33,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The pages that list jobs, checks, groups, refused pushes, deletions and rules. */
+/** Serves the web UI pages that list jobs, checks, groups, refused pushes, deletions and rules. */
 final class ListPages {
     private final NodeConfig.Web web;
     private final NameRules names;
@@ -43,13 +43,13 @@ final class ListPages {
         this.names = names;
     }
 
-    /** Answers with one of the lists. */
+    /** Renders one list page and sends it as the response. */
     interface Page {
         void send(Context ctx, PageLayout frame, PageData data)
                 throws IOException, InvalidParameterException, SelectorTooExpensiveException;
     }
 
-    /** Sends a list, or explains what is wrong with the request for it. */
+    /** Sends a list page, or an error page with status 400 if the search or parameters are invalid. */
     static void send(Page page, Context ctx, PageLayout frame, PageData data) throws IOException {
         try {
             page.send(ctx, frame, data);
@@ -58,7 +58,10 @@ final class ListPages {
         }
     }
 
-    /** Whether a request for the first page has a parameter that only the list of groups knows. */
+    /**
+     * Returns true if a request for the home page has parameters that are meant for the group list instead of the job
+     * list.
+     */
     static boolean asksForGroups(Context ctx) {
         String sort = parameter(ctx, "sort", "");
         return Stream.of(JobOrder.Sort.values()).noneMatch(each -> each.word().equals(sort))
@@ -126,7 +129,9 @@ final class ListPages {
         }
     }
 
-    /** The same as a query of {@code /api/v2/groups}, but the latest push comes first by default. */
+    /**
+     * Parses the query like {@code /api/v2/groups}, except that the most recently pushed group comes first by default.
+     */
     private static GroupQuery groupQuery(Context ctx) throws InvalidParameterException {
         Map<String, List<String>> parameters = given(ctx, "sort", "order", "cursor");
         if (parameters.putIfAbsent("sort", List.of("age")) == null) {
@@ -153,7 +158,10 @@ final class ListPages {
         return Parameters.of(given(ctx, known), known);
     }
 
-    /** Unlike the API, pages ignore unknown parameters, which other programs add to links. */
+    /**
+     * Returns only the query parameters with the given names. Unlike the API, the web UI ignores unknown parameters,
+     * because other programs add them to links.
+     */
     private static Map<String, List<String>> given(Context ctx, String... known) {
         Map<String, List<String>> given = new TreeMap<>(QueryParameters.all(ctx));
         given.keySet().retainAll(List.of(known));

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A file that pages need. Browsers revalidate it each time, because nodes of two versions may be behind one address. */
+/**
+ * Serves a static file of the web UI. Browsers must revalidate it on every use, because nodes of different versions may
+ * share one URL.
+ */
 public final class PageAsset implements Handler {
     private static final Map<String, String> TYPES = Map.of(
             "page.css",
@@ -45,7 +48,7 @@ public final class PageAsset implements Handler {
         this.tag = "\"" + digest(content) + "\"";
     }
 
-    /** All files, by name. */
+    /** Loads all static files from the classpath, keyed by file name. */
     public static SortedMap<String, PageAsset> all() {
         SortedMap<String, PageAsset> assets = new TreeMap<>();
         TYPES.forEach((name, type) -> assets.put(name, new PageAsset(name, type)));

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data for pages. A scrape must be current or fail; a page shows the last state of this node, and says so. That is decided within
- * a second, and at once if no leader is known.
+ * Loads the data and layout of web UI pages. A scrape fails if it cannot be up to date, but a page falls back to this
+ * node's latest state and shows a notice. The fallback happens within a second, or immediately if no leader is known.
  */
 public final class PageDataLoader {
     private static final Logger logger = LoggerFactory.getLogger(PageDataLoader.class);
@@ -60,7 +60,7 @@ public final class PageDataLoader {
         this.web = web;
     }
 
-    /** Why a view may be out of date, in a few words and in a sentence. */
+    /** The reason why a page's data may be stale, as a short title and a full sentence. */
     record Doubt(String title, String reason) {
         static Doubt noMajority(String reason) {
             return new Doubt("The cluster has no quorum.", reason);
@@ -68,9 +68,9 @@ public final class PageDataLoader {
     }
 
     /**
-     * A view.
+     * The data loaded for a page.
      *
-     * @param doubt empty if it shows every write that was acknowledged before
+     * @param doubt the reason why the data may be stale, or empty if it includes every previously acknowledged write
      */
     record Seen(PageData data, Optional<Doubt> doubt) {
         StateView groups() {
@@ -85,8 +85,9 @@ public final class PageDataLoader {
     private record Read(StateView groups, Optional<Doubt> doubt) {}
 
     /**
-     * The best view that is available soon, with the reports of the members. The supplier narrows both to the rights of the client.
-     * That takes time, so it runs when the page has its turn.
+     * Loads the member reports and a state view, which is stale if a linearizable read fails or times out. The returned
+     * supplier filters both by the client's permissions. Filtering is expensive, so it is deferred until the request
+     * has a rendering permit.
      */
     CompletableFuture<Supplier<Seen>> see(Context ctx) {
         return read().thenCombine(cluster.survey().get(), (read, members) -> () -> {
@@ -109,7 +110,7 @@ public final class PageDataLoader {
 
     private static Doubt doubt(Throwable cause) {
         if (cause instanceof TimeoutException) {
-            // The others may be silent, or this node may be slow to follow them.
+            // The other members may be unreachable, or this node may be lagging.
             return new Doubt(
                     "Not confirmed.",
                     "A quorum did not confirm within " + TIMEOUT.toMillis() + " ms that this node is up to date.");
@@ -131,17 +132,17 @@ public final class PageDataLoader {
                                         doubt.title(), doubt.reason() + " This node has not loaded its groups yet.")));
     }
 
-    /** The frame of a page. */
+    /** Builds a page layout that shows only this node's alarms. */
     PageLayout frame(Context ctx, PageLayout.Tab tab, Seen seen) {
         NodeReport own = cluster.report().get();
         return frame(ctx, tab, seen, own, own.alarms(), own.pushesRefusedBecause());
     }
 
     /**
-     * The frame of a page that shows other members as well.
+     * Builds a page layout that shows the given alarms.
      *
-     * @param alarms of all members that have answered
-     * @param refusal why pushes are refused, if they are
+     * @param alarms the alarms to show, which may include alarms of other members
+     * @param refusal the reason why pushes are rejected, or empty if none is known
      */
     PageLayout frame(
             Context ctx, PageLayout.Tab tab, Seen seen, NodeReport own, List<Alarm> alarms, Optional<String> refusal) {
@@ -169,7 +170,7 @@ public final class PageDataLoader {
                 !Requests.userNames(ctx).isEmpty());
     }
 
-    /** Says whether the page is current. */
+    /** Returns the notices that warn that this node is not ready or that the page may be stale. */
     private List<Notice> standing(Seen seen) {
         List<Notice> notices = new ArrayList<>();
         readiness
@@ -178,7 +179,7 @@ public final class PageDataLoader {
                         "Not ready.",
                         sentence(reason)
                                 + (seen.isCurrent() ? " This page is current." : " This page may be out of date."))));
-        // A node that starts or stops has not lost its majority; a drained one could have.
+        // Startup and shutdown do not indicate a loss of quorum, but a drained node may have lost its quorum as well.
         if (notices.isEmpty() || readiness.isDrained()) {
             seen.doubt.map(this::notice).ifPresent(notices::add);
         }

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
-/** Responds with HTML. A content security policy allows the browser to load files of this node only. */
+/** Sends web UI responses. The content security policy of HTML pages allows only same-origin resources. */
 final class PageResponse {
     private static final int COMPRESSED_MIN = 1400;
 
-    /** Configured headers take precedence. */
+    /** The default security and caching headers. Headers from the web configuration take precedence. */
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
@@ -46,7 +46,7 @@ final class PageResponse {
         sendCompressed(ctx, status, "text/html; charset=utf-8", html);
     }
 
-    /** Sends a body, compressed if the client accepts that. */
+    /** Sends a response body, gzip-compressed if it is large enough and the client accepts gzip. */
     static void sendCompressed(Context ctx, int status, String type, byte[] body) throws IOException {
         ctx.header("Vary", "Accept-Encoding");
         if (body.length < COMPRESSED_MIN
@@ -63,10 +63,12 @@ final class PageResponse {
     }
 
     /**
-     * Answers with 304 if the client has this page already. The tag is a hash of what the page is made from. The script asks every few
-     * seconds, and updates relative times by itself.
+     * Sets the ETag, and responds with 304 if it matches the request's {@code If-None-Match}. The ETag hashes the
+     * page's data instead of its HTML, because the page script polls every few seconds and updates relative times
+     * itself.
      *
-     * @param timed the parts of the page that change with time alone
+     * @param timed the page content that can change with time even if the state does not
+     * @return true if a 304 response was sent
      */
     static boolean isKnown(Context ctx, PageLayout frame, PageData data, List<?> timed) {
         StateView view = data.groups();
@@ -78,7 +80,7 @@ final class PageResponse {
                 frame.role().hashCode());
         around = Hash64.mix(around, String.valueOf(ctx.queryString()).hashCode());
         around = Hash64.mix(
-                around, frame.node().hashCode()); // behind a load balancer, the page names the node that has answered
+                around, frame.node().hashCode()); // the node may change behind a load balancer
         String tag = "W/\""
                 + Long.toHexString(
                         Hash64.mix(state, Hash64.mix(around, frame.theme().hashCode()))) + "\"";

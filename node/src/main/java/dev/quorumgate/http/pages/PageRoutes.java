@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** The web pages. They work with and without a majority, and say whether they are current. */
+/** Handles the web UI routes. Pages also work without a quorum, and then warn that their data may be stale. */
 public final class PageRoutes {
     private final PageDataLoader views;
     private final ConcurrencyLimit renderers =
@@ -61,7 +61,7 @@ public final class PageRoutes {
         this.names = names;
     }
 
-    /** The first page lists jobs, unless the request sorts groups. */
+    /** Serves the home page: the job list, or the group list if the request has group list parameters. */
     public void first(Context ctx) {
         if (ListPages.asksForGroups(ctx)) {
             groups(ctx);
@@ -86,7 +86,7 @@ public final class PageRoutes {
         list(ctx, PageLayout.Tab.RULES, lists::rules);
     }
 
-    /** Responds with a page. */
+    /** Renders a page from the loaded data, and sends it. */
     private interface Use {
         void of(PageDataLoader.Seen seen) throws IOException;
     }
@@ -198,7 +198,7 @@ public final class PageRoutes {
         });
     }
 
-    /** Each parameter is a label; empty if they are not a grouping key. */
+    /** Parses the query parameters as grouping labels. Returns empty if they do not form a valid grouping key. */
     private static Optional<GroupingKey> key(Context ctx) {
         List<Label> labels = new ArrayList<>();
         try {

@@ -1,4 +1,4 @@
-/** Answers the requests for web pages. {@code view} has their content. */
+/** Handles web UI requests. The {@code view} subpackage builds and renders the page content. */
 @NullMarked
 package dev.quorumgate.http.pages;
 

@@ -7,7 +7,10 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import io.javalin.http.Context;
 
-/** Deletes a group, or all. The response follows when they are deleted, so no later scrape shows them; the Pushgateway only queues that. */
+/**
+ * Handles the Pushgateway-compatible requests that delete one group or all groups. The response is sent after the
+ * deletion is applied, so no later scrape returns the groups. The Pushgateway only queues the deletion.
+ */
 public final class DeleteHandler {
     private final NameRules names;
     private final DeletionService deletions;

@@ -20,14 +20,15 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * The grouping key in a push path: {@code /metrics/job/JOB}, then any number of {@code /NAME/VALUE}; {@code job} and each
- * name may end in {@code @base64}, which makes what follows base64.
+ * Parses the grouping key in a push path: {@code /metrics/job/JOB}, followed by any number of {@code /NAME/VALUE}
+ * pairs. The suffix {@code @base64} on {@code job} or a name marks the value as base64, with or without padding.
  *
- * <p>The rules and the error texts are those of Pushgateway 1.11. The last pair of a name counts, and a pair with the
- * name {@code job} has no effect. Clients send base64 both with and without padding.
+ * <p>The rules and error messages match Pushgateway 1.11. If a name is repeated, the last value wins, and a pair named
+ * {@code job} is ignored. Until they are decoded as UTF-8, path components are byte strings, with one character per
+ * byte.
  */
 public final class GroupingKeyPath {
-    /** What precedes {@code /job} in the path of a push. */
+    /** The prefix before {@code /job} in a push path. */
     static final String PUSH_BASE = "/metrics";
 
     private static final String BASE64_SUFFIX = "@base64";
@@ -47,7 +48,7 @@ public final class GroupingKeyPath {
 
     private final String jobComponent;
     private final boolean jobIsBase64;
-    /** What follows the job: names and values in turn. */
+    /** The path components after the job name: alternating label names and values. */
     private final List<String> pairs;
 
     private final NameRules rules;
@@ -60,11 +61,11 @@ public final class GroupingKeyPath {
     }
 
     /**
-     * The key.
+     * Parses the grouping key from a request path.
      *
-     * @param path one that has matched a route of groups
-     * @param base what precedes {@code /job} in that route
-     * @throws RequestException if it is malformed, in the Pushgateway's words
+     * @param path a path that has matched a route with a grouping key
+     * @param base the route's prefix before {@code /job}
+     * @throws RequestException if the path is malformed, with the Pushgateway's error message
      */
     public static GroupingKey parse(RequestPath path, String base, NameRules rules) {
         // An encoded slash belongs to its value, unless the client has encoded the whole path.
@@ -74,7 +75,7 @@ public final class GroupingKeyPath {
                 .withoutPrefix(base)
                 .components();
         List<String> pairs = components.subList(2, components.size());
-        // A slash after the last value has no meaning: scripts build such paths from a base URL that ends in one.
+        // Ignore a trailing slash, which scripts produce from a base URL that ends in a slash.
         boolean endsInSlash =
                 pairs.size() % 2 != 0 && pairs.get(pairs.size() - 1).isEmpty();
         return new GroupingKeyPath(
@@ -93,7 +94,7 @@ public final class GroupingKeyPath {
             throw new RequestException(
                     RefusalReason.MALFORMED, "job name is required\nthe value of job must not be empty");
         }
-        labels.put(GroupingKey.JOB, job); // another label of that name is ignored
+        labels.put(GroupingKey.JOB, job); // overrides any pair named job
         if (labels.size() > GroupingKey.LABELS_MAX) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
@@ -112,8 +113,8 @@ public final class GroupingKeyPath {
     }
 
     private void addPairs(Map<String, String> labels) {
-        // The value of the last label may be empty. Anywhere else, the Pushgateway redirects to a path without the
-        // empty components, which has other labels.
+        // Only the last label value may be empty. For any other empty component, the Pushgateway redirects to a path
+        // without it, which has different labels.
         boolean hasHole = pairs.indexOf("") >= 0 && pairs.indexOf("") < pairs.size() - 1;
         if (pairs.size() % 2 != 0) {
             throw new RequestException(
@@ -146,7 +147,10 @@ public final class GroupingKeyPath {
         return quote("/" + String.join("/", pairs));
     }
 
-    /** The label name; empty if it is not allowed. The Pushgateway checks the prefix only before unescaping. */
+    /**
+     * Decodes a label name from the path, or returns empty if the name is invalid or reserved. Unlike the Pushgateway,
+     * also checks for the reserved prefix after unescaping.
+     */
     private Optional<String> labelName(String written) {
         return text(written)
                 .filter(text -> !text.startsWith(RESERVED_PREFIX))
@@ -155,10 +159,10 @@ public final class GroupingKeyPath {
     }
 
     /**
-     * Decodes base64 in the URL-safe alphabet. As in Go, any number of {@code =} may follow at the end, and line ends are ignored.
+     * Decodes URL-safe base64. As in Go, any number of trailing {@code =} is allowed, and line breaks are ignored.
      *
-     * @param where describes the component for the error message; its argument is the part that was decoded
-     * @return a string of which each character is a byte
+     * @param where describes the path component for the error message, given the successfully decoded prefix
+     * @return the decoded bytes, one per character
      */
     private static String fromBase64(String component, UnaryOperator<String> where) {
         int end = component.length();
@@ -183,12 +187,15 @@ public final class GroupingKeyPath {
         return new String(Base64.getUrlDecoder().decode(base64), StandardCharsets.ISO_8859_1);
     }
 
-    /** For a name whose bytes are known to be UTF-8. */
+    /** Decodes a label name whose bytes are already known to be valid UTF-8. */
     private static String asText(String name) {
         return new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
-    /** The Pushgateway stores other bytes, which no scraper can read. */
+    /**
+     * Decodes a label value, and rejects invalid UTF-8. The Pushgateway stores invalid values, but no scraper can read
+     * them.
+     */
     private static String utf8(String name, String bytes) {
         Optional<String> text = text(bytes);
         if (text.isEmpty()) {
@@ -200,7 +207,7 @@ public final class GroupingKeyPath {
         return text.get();
     }
 
-    /** Decodes UTF-8; empty if it is malformed. */
+    /** Decodes a string with one character per byte as UTF-8. Returns empty if the bytes are malformed. */
     private static Optional<String> text(String bytes) {
         if (Utf8Length.of(bytes) == bytes.length()) {
             return Optional.of(bytes); // ASCII

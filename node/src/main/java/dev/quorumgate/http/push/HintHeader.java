@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Warns about probable mistakes in a header, which clients ignore: they rely on the status and the body.
+ * Sets the {@code Quorumgate-Hint} response header, which warns about probable usage errors. A header does not affect
+ * existing clients, which rely only on the status and body.
  */
 public final class HintHeader {
     static final String NAME = "Quorumgate-Hint";
@@ -21,7 +22,10 @@ public final class HintHeader {
         hint.ifPresent(given -> ctx.header(NAME, text(key, given)));
     }
 
-    /** Adds only the first warning, because proxies limit the size of headers. The job page shows all of them. */
+    /**
+     * Sets the header to the first warning only, because proxies limit the header size. The job page shows all
+     * warnings.
+     */
     public static void add(Context ctx, List<Warning> warnings) {
         if (!warnings.isEmpty()) {
             Warning first = warnings.get(0);
@@ -57,7 +61,10 @@ public final class HintHeader {
         return count == 0 ? "no group has" : count == 1 ? "1 group has" : count + " groups have";
     }
 
-    /** Headers are ASCII; a label value may be anything and of any length. */
+    /**
+     * Truncates a string and replaces everything but printable ASCII with {@code ?}, because a label value can have any
+     * length and content.
+     */
     private static String shown(String text) {
         StringBuilder shown = new StringBuilder();
         text.codePoints().limit(SHOWN_CHARACTERS_MAX).forEach(c -> shown.append(c >= ' ' && c <= '~' ? (char) c : '?'));

@@ -19,7 +19,7 @@ import io.javalin.http.Handler;
 import io.javalin.http.Header;
 import java.util.concurrent.CompletableFuture;
 
-/** Pushes to several groups in one request: all of them take effect, or none. Or a trial of that. */
+/** Handles a request that pushes to several groups atomically, and its dry run. */
 public final class MultiPushHandler implements Handler {
     private static final String DRY_RUN = "dry_run";
 

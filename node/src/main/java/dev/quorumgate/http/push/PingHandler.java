@@ -16,7 +16,10 @@ import io.javalin.http.Header;
 import java.util.Objects;
 import java.util.Optional;
 
-/** {@code /ping/job/JOB{/NAME/VALUE}[/start|/fail|/log|/CODE]}: the report of a run, as the tools for healthchecks send it. */
+/**
+ * Handles {@code /ping/job/JOB{/NAME/VALUE}[/start|/fail|/log|/CODE]}, which reports a run in the format that
+ * Healthchecks clients use.
+ */
 public final class PingHandler implements Handler {
 
     private final PushService service;

@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads a ping from its path and its parameters. A ping is a success unless it plainly says something else. Users choose their labels and
- * parameters freely, so one that only resembles a result gets a warning.
+ * Parses a ping from its URL path and query parameters. A ping counts as a success unless it clearly reports another
+ * result. Users choose labels and parameters freely, so a label or parameter that only resembles a result just causes a
+ * warning.
  */
 final class PingParser {
     private static final String BASE = "/ping";
@@ -29,16 +30,24 @@ final class PingParser {
     private static final String FORM =
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";
 
-    /** Those of Uptime Kuma, Sentry, Cronitor and Dead Man's Snitch, and obvious guesses. */
+    /**
+     * Matches the names of parameters that carry a run result in Uptime Kuma, Sentry, Cronitor and Dead Man's Snitch,
+     * and names that users are likely to try.
+     */
     private static final Pattern RESULT_NAME =
             Pattern.compile("(?i)status|state|result|status_code|exit_code|exit|rc|s");
 
-    /** A good status of HTTP and a long number are no exit status. */
+    /**
+     * Matches status values that are not treated as exit codes: HTTP success and redirect codes, and numbers with four
+     * or more digits.
+     */
     private static final Pattern NO_EXIT_STATUS = Pattern.compile("[23]0\\d|\\d{4,}");
 
     /**
-     * A tool appends its suffix to an address that has parameters already. These are the parameters whose value cannot end like that by itself.
-     * Cron has no use for a step in the days of the week, except 7. A run id may end in the number of its attempt, but a UUID needs none.
+     * Matches a {@code name=value} parameter that may end in a result suffix, such as {@code /fail}, because a client
+     * appended the suffix to a URL with a query string. Only values that cannot legitimately end this way match. In a
+     * cron expression, the only useful day-of-week step is {@code /7}. A run ID may end in an attempt number, unless it
+     * is a UUID.
      */
     private static final Pattern APPENDED = Pattern.compile(String.join(
             "|",
@@ -49,13 +58,16 @@ final class PingParser {
             "rid=\\p{XDigit}{8}(-?\\p{XDigit}{4}){4}\\p{XDigit}{8}/[^/]*",
             "schedule=(\\S+ ){4}[^/ ]+/(?!7$)[^/]*"));
 
-    /** A result may follow these parts of a path by mistake. A name such as db1 is that of a host. */
+    /**
+     * Matches a path segment that is parsed as a label name, but that the user may have meant to precede a result. A
+     * segment that ends in a digit, such as {@code db1}, is probably a host name.
+     */
     private static final Pattern BEFORE_A_RESULT = Pattern.compile(".*\\d|fail|status|state|result|exit(_code)?|rc");
 
     private static final Pattern PLAIN_FAILURE = Pattern.compile("(?i)fail=.*|.*=fail.*");
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(start|fail)=.*|.*=(start|log|KILL|TERM)");
 
-    /** A ping, and a sentence if it has an effect that its sender may not have meant. */
+    /** A parsed ping, with a warning if its effect may not be what the sender intended. */
     record Parsed(Ping ping, Optional<String> warning) {}
 
     private final Map<String, List<String>> parameters = new HashMap<>();
@@ -64,7 +76,7 @@ final class PingParser {
 
     private PingParser() {}
 
-    /** Labels come in pairs, so an odd last part of the path is the result. */
+    /** Parses a ping request. Labels are name-value pairs, so an unpaired last path segment is the run result. */
     static Parsed parse(RequestPath path, Map<String, List<String>> parameters, String userAgent, NameRules names) {
         List<String> parts =
                 List.of(path.decoded().replaceFirst("/$", "").substring(1).split("/", -1));
@@ -90,14 +102,14 @@ final class PingParser {
     }
 
     /**
-     * Returns the result that a parameter or a label states.
+     * Returns the run result that a parameter or label reports, or empty if it reports none.
      *
-     * @param noExitStatus the numbers to ignore in a status, which may be that of a process or something else
+     * @param noExitStatus matches the numbers to ignore in a status value, which is not necessarily a process exit code
      */
     private static Optional<PingResult> stated(String name, String written, Pattern noExitStatus) {
-        String value = written.strip(); // a script with Windows line ends appends a carriage return
+        String value = written.strip(); // a script with CRLF line endings appends a carriage return
         return switch (name.toLowerCase(Locale.ROOT)) {
-            // Other signals, such as ILL and IO, are ordinary abbreviations too.
+            // Other signal names, such as ILL and IO, are also common abbreviations.
             case "state", "result" ->
                 value.matches("KILL|TERM|SEGV|ABRT|SIG.*")
                         ? PingResult.ofWordOrExitCode(value)
@@ -109,7 +121,10 @@ final class PingParser {
         };
     }
 
-    /** Only a plain failure overrules a suffix. */
+    /**
+     * Reads the run result from the last path segment. A query parameter can override it only with an unambiguous
+     * failure.
+     */
     private void readSuffix(String suffix, Map<String, List<String>> all) {
         result = PingResult.ofLastSegment(suffix.strip())
                 .orElseThrow(() -> malformed(
@@ -120,7 +135,10 @@ final class PingParser {
                 .ifPresent(this::add)));
     }
 
-    /** A failure in a label cannot be stored, because the next success would have another grouping key. */
+    /**
+     * Rejects the ping if its last label is clearly a misplaced failure result, and records a warning if the label only
+     * resembles a result. The failure cannot be stored, because the next success would have a different grouping key.
+     */
     private void checkLastLabel(String name, String value, String userAgent) {
         // runitor always ends its path with the exit code.
         boolean isOfRunitor = userAgent.startsWith("runitor")

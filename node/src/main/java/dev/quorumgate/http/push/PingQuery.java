@@ -8,22 +8,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses the query of a ping. Some clients append their own query to a URL that has one already, as in
- * {@code ?expected_every=1d/fail?create=1}. Any other question mark is text, for example in a message or a cron field.
+ * Parses a ping's query string. Some clients append their own query to a URL that already has one, as in
+ * {@code ?expected_every=1d/fail?create=1}. Any other question mark is literal, for example in a message or a cron
+ * field.
  */
 final class PingQuery {
-    /** The values of these parameters never contain a query. A run ID may be the URL of a build. */
+    /**
+     * Matches parameters whose values never contain a query string. A run ID that starts with {@code http} is excluded,
+     * because it may be a build URL.
+     */
     private static final Pattern SETTING = Pattern.compile(
             "(create|grace|max_duration|expected_every|fail_after|run_labels|timezone|schedule|host|ping)=|rid=(?!http)");
 
     private static final Pattern ANY_QUERY = Pattern.compile("\\?(?=\\w++=)");
 
-    /** What borgmatic appends for Healthchecks and for Uptime Kuma. */
+    /** Matches the question mark of the queries that borgmatic appends for Healthchecks and Uptime Kuma. */
     private static final Pattern KNOWN_QUERY = Pattern.compile("\\?(?=create=1$|status=(up|down)&msg=\\w++$)");
 
     private PingQuery() {}
 
-    /** @param query not yet decoded, so that {@code %3F} stays text */
+    /**
+     * Parses a query string into the values of each parameter.
+     *
+     * @param query the undecoded query string, so that {@code %3F} remains a literal question mark
+     */
     static Map<String, List<String>> parse(String query) {
         return QueryString.parameters(
                 Stream.of(KNOWN_QUERY.matcher(query).replaceFirst("&").split("&", -1))

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What a ping reports about its run, and the words and numbers for it. */
+/**
+ * The event that a ping reports: a start, a log message, a failure or an exit code. It is parsed from a status word, a
+ * number or a Unix signal name.
+ */
 record PingResult(Command.Signal signal, int exitCode) {
     static final PingResult SUCCESS = new PingResult(Command.Signal.EXIT, 0);
 
@@ -20,26 +23,35 @@ record PingResult(Command.Signal signal, int exitCode) {
 
     static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,10}");
 
-    /** In the order of their numbers on Linux. systemd puts them into EXIT_STATUS. */
+    /** The Linux signal names in numeric order, starting at 1. systemd passes these names in {@code EXIT_STATUS}. */
     private static final List<String> SIGNALS = List.of(
             "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
                     .split(" ", -1));
 
     private static final int KILLED = 128;
 
-    /** Reads a path segment that cannot be a label. Only there does GitLab's "timedout" report a failure. */
+    /**
+     * Parses a final path segment that cannot be part of a label. GitLab's "timedout" counts as a failure only in this
+     * position.
+     */
     static Optional<PingResult> ofLastSegment(String text) {
         return ofSuffix(text.equals("timedout") ? "timeout" : text);
     }
 
-    /** Reads the end of a path. A pipeline appends its status, so each word for a failure needs its counterpart. */
+    /**
+     * Parses a path suffix as a run result. CI pipelines append their status, so the success words that correspond to
+     * the failure words are accepted too.
+     */
     static Optional<PingResult> ofSuffix(String text) {
         return ofToolSuffix(text)
                 .or(() -> ofWord(text)
                         .filter(result -> result.isFailure() || COUNTERPARTS.contains(text.toLowerCase(Locale.ROOT))));
     }
 
-    /** Reads what the tools for healthchecks append to an address. */
+    /**
+     * Parses a suffix that Healthchecks clients append to a URL: {@code fail}, {@code start}, {@code log} or an exit
+     * code.
+     */
     static Optional<PingResult> ofToolSuffix(String text) {
         return switch (text) {
             case "fail" -> Optional.of(new PingResult(Command.Signal.FAIL, 0));
@@ -61,10 +73,10 @@ record PingResult(Command.Signal signal, int exitCode) {
         return SUCCESSES.contains(word) ? Optional.of(SUCCESS) : Optional.empty();
     }
 
-    /** Reads a number, or the name of the signal that has killed a process. */
+    /** Parses a numeric exit code, or the name of the signal that killed the process. */
     private static Optional<PingResult> ofExitCode(String text) {
         if (NUMBER.matcher(text).matches()) {
-            // Windows has exit codes of 32 bits, and shows them with or without a sign.
+            // Windows exit codes have 32 bits, and may be printed signed or unsigned.
             long code = Long.parseLong(text);
             return Optional.of(new PingResult(Command.Signal.EXIT, (int) code))
                     .filter(any -> code >= Integer.MIN_VALUE && code < 1L << Integer.SIZE);
@@ -77,12 +89,18 @@ record PingResult(Command.Signal signal, int exitCode) {
         return signal.isEnd() && !equals(SUCCESS);
     }
 
-    /** Of two results in one ping, the one that says more counts: an exit code, then any failure, then a start. */
+    /**
+     * Returns the more informative of two results in the same ping. In descending precedence: a non-zero exit code, any
+     * other failure, a start or log message, and a success.
+     */
     PingResult combinedWith(PingResult other) {
         return other.weight() > weight() ? other : this;
     }
 
     private int weight() {
-        return equals(SUCCESS) ? 0 : !isFailure() ? 1 : exitCode == 0 ? 2 : 3;
+        if (isFailure()) {
+            return exitCode == 0 ? 2 : 3;
+        }
+        return equals(SUCCESS) ? 0 : 1;
     }
 }

@@ -21,11 +21,11 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.server.Request;
 
 /**
- * PUT and POST of a group. It reads the grouping key from the path, passes the push to the {@link PushService}, and turns the result into a
- * status and headers. A 200 means that the push is on disk on a majority.
+ * Handles PUT and POST pushes to a group. Parses the grouping key from the path, passes the push to the
+ * {@link PushService}, and maps the result to an HTTP response. Status 200 means that a quorum has the push on disk.
  */
 public final class PushHandler {
-    /** An SDK of OpenTelemetry appends this to its endpoint. */
+    /** The label that results when an OpenTelemetry SDK appends {@code /v1/metrics} to a push URL. */
     private static final Label OF_OTLP = new Label("v1", "metrics");
 
     private final PushService service;
@@ -38,12 +38,12 @@ public final class PushHandler {
         this.metrics = metrics;
     }
 
-    /** Replaces all metrics of the group. */
+    /** Handles a PUT, which replaces all metrics of the group. */
     public void put(Context ctx) {
         handle(ctx, Command.Scope.GROUP);
     }
 
-    /** Replaces the metrics of the group that have the pushed names. */
+    /** Handles a POST, which replaces the pushed metric families and keeps the group's other families. */
     public void post(Context ctx) {
         handle(ctx, Command.Scope.NAMED_FAMILIES);
     }
@@ -83,8 +83,8 @@ public final class PushHandler {
         if (result instanceof PushResult.Accepted accepted) {
             HintHeader.add(ctx, accepted.keys().get(0), accepted.hint());
         } else if (result instanceof PushResult.Refused refused) {
-            // Without the check, the Pushgateway answers an inconsistent push with 202.
-            // It knows no other refusals, and they must not go unnoticed.
+            // With the consistency check disabled, the Pushgateway returns 202 for an inconsistent push. Other
+            // rejections do not exist in the Pushgateway, and must not go unnoticed.
             if (isChecked || refused.reason() != RefusalReason.INCONSISTENT) {
                 throw refused.refusal();
             }
@@ -92,12 +92,12 @@ public final class PushHandler {
         PlainResponse.empty(ctx, isChecked ? 200 : 202);
     }
 
-    /** Records the size and the duration of a push, whatever has happened to it, as the Pushgateway does. */
+    /** Records the size and duration of a push regardless of its outcome, as the Pushgateway does. */
     private void measure(Context ctx, long begunNanos) {
         metrics.observePush(Requests.method(ctx), System.nanoTime() - begunNanos, size(ctx));
     }
 
-    /** The approximate size of the request line, the headers and the announced body. */
+    /** Estimates the size in bytes of the request line, the headers and the declared body. */
     private static long size(Context ctx) {
         Request request = Requests.sent(ctx);
         long bytes = Requests.method(ctx).length()

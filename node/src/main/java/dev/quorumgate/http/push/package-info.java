@@ -1,4 +1,4 @@
-/** Pushing and deleting a group. Start at {@link dev.quorumgate.http.push.PushHandler}. */
+/** The HTTP handlers for pushes, pings and group deletion. Start at {@link dev.quorumgate.http.push.PushHandler}. */
 @NullMarked
 package dev.quorumgate.http.push;
 

@@ -9,7 +9,10 @@ import dev.quorumgate.http.server.PlainResponse;
 import io.javalin.http.Context;
 import java.time.ZoneId;
 
-/** The Pushgateway's query API. Responses have CORS headers, except those to unknown paths and methods. */
+/**
+ * Handles the Pushgateway-compatible query API, {@code /api/v1}. Responses have CORS headers, unless the path or method
+ * is unknown.
+ */
 public final class ApiV1Routes {
     private final LinearizableReads reads;
     private final NodeInfo node;

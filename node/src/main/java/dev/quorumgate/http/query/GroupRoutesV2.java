@@ -29,10 +29,13 @@ import io.javalin.http.Context;
 import java.util.List;
 import java.util.Optional;
 
-/** Shows and deletes groups: one by its path, or all that match. */
+/**
+ * Handles {@code /api/v2/groups}, which reads and deletes either one group by its path, or all groups that match a
+ * query.
+ */
 public final class GroupRoutesV2 {
 
-    /** Followed by the path of a group as behind {@code /metrics}. */
+    /** The route prefix. A grouping key follows it in the same form as in a push path. */
     private static final String BASE = "/api/v2/groups";
 
     private static final String DRY_RUN = "dry_run";

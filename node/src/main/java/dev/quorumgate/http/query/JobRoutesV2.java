@@ -24,7 +24,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Lists and retires jobs, and lists the pushes that the members have refused. */
+/** Handles the {@code /api/v2} routes that list jobs, retire jobs, and list refused pushes. */
 public final class JobRoutesV2 {
     private final LinearizableReads reads;
     private final Supplier<CompletableFuture<ClusterView>> survey;
@@ -71,7 +71,10 @@ public final class JobRoutesV2 {
         }
     }
 
-    /** Needs no majority, because that is when many pushes are refused. */
+    /**
+     * Lists the refused pushes that the members report. Works without a quorum, because many pushes are rejected during
+     * a loss of quorum.
+     */
     public void refusedPushes(Context ctx) throws InvalidParameterException {
         String job = QueryParameters.of(ctx, "job").one("job").orElse("");
         Permissions client = reads.permissions(ctx);

@@ -14,7 +14,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Shows what the node knows by itself, with or without a majority. */
+/**
+ * Handles {@code /api/v2/cluster} and {@code /api/v2/status}. Both use only local data, so they work without a quorum.
+ */
 public final class NodeRoutesV2 {
     private final String nodeName;
     private final NodeInfo info;
@@ -41,7 +43,7 @@ public final class NodeRoutesV2 {
     public void cluster(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
         Optional<RaftStatus> known = status.get();
-        // Unlike /-/ready, this does not ask other nodes, so that it always answers.
+        // Unlike /-/ready, this route contacts no other node, so it always responds.
         Optional<String> unready = readiness
                 .unreadyBecause()
                 .or(() -> known.filter(it -> it.leader().isEmpty()).map(it -> "this node has no known leader"));

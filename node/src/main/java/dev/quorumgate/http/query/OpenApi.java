@@ -11,14 +11,18 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Serves the description of {@code /api/v2}, with the path on this node. */
+/** Serves the OpenAPI description of {@code /api/v2}, with the server URL set to the API's path on this node. */
 public final class OpenApi implements Handler {
     private static final String RESOURCE = "/openapi.json";
     private static final String SERVER_OF_FILE = "\"url\": \"/api/v2\"";
 
     private final byte[] description;
 
-    /** @param base path of the API on this node */
+    /**
+     * Loads the OpenAPI description from the classpath.
+     *
+     * @param base the API's base path on this node
+     */
     public OpenApi(String base) {
         try (InputStream in = OpenApi.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {

@@ -17,7 +17,10 @@ import dev.quorumgate.state.select.SelectorParser;
 import io.javalin.http.Context;
 import java.util.OptionalLong;
 
-/** Deletes series of one group. The path is not that of the group, so that an older node cannot delete the whole group instead. */
+/**
+ * Handles {@code /api/v2/series}, which deletes individual series from one group. The route is separate from the
+ * group's route, so that an older node cannot delete the whole group instead.
+ */
 public final class SeriesRoutesV2 {
     private static final String BASE = "/api/v2/series";
     private static final String EXACT = "exact";

@@ -12,7 +12,7 @@ import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.http.Context;
 
-/** Lists and restores deleted groups and series. */
+/** Handles {@code /api/v2/trash}, which lists and restores deleted groups and series. */
 public final class TrashRoutesV2 {
 
     private static final String ALL = "all";

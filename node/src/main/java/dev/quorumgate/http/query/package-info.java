@@ -1,5 +1,6 @@
 /**
- * The query APIs: {@code /api/v1} as the Pushgateway has it, and {@code /api/v2}, which {@code openapi.json} describes.
+ * The query APIs: the Pushgateway-compatible {@code /api/v1}, and {@code /api/v2}, which {@code openapi.json}
+ * describes.
  */
 @NullMarked
 package dev.quorumgate.http.query;

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A bar chart of buckets. All bars have the same width; the height shows the count.
+ * An SVG bar chart of histogram buckets. All bars have the same width, and their height shows the observation count.
  *
- * @param width of the drawing, in its own units
- * @param first name of the first bar; {@code last} is that of the last one. Both are empty if there is no room
- * @param text description for screen readers
+ * @param width the chart width in SVG units
+ * @param first the axis label of the first bar, or an empty string if the chart is too narrow
+ * @param last the axis label of the last bar, or an empty string if the chart is too narrow
+ * @param text the description for screen readers
  */
 public record BarChart(int width, int height, List<Bar> bars, String first, String last, String text) {
     private static final int HEIGHT = 56;
@@ -21,10 +22,13 @@ public record BarChart(int width, int height, List<Bar> bars, String first, Stri
     private static final int BAR_WIDTH_MIN = 3;
     private static final int BAR_WIDTH_MAX = 28;
 
-    /** A bar. {@code title} names the bucket and its count. */
+    /** The SVG attributes of one bar. {@code title} is a tooltip with the bucket's bounds and count. */
     public record Bar(String x, String y, String width, String height, String title) {}
 
-    /** Draws at least one bucket. If there are too many, neighbouring buckets share a bar. */
+    /**
+     * Builds the chart of a histogram that has at least one bucket. If there are too many buckets, adjacent buckets
+     * share a bar.
+     */
     static BarChart of(StoredDistribution histogram, int buckets) {
         List<Bucket> drawn = Bucket.merged(histogram, (buckets + BARS_MAX - 1) / BARS_MAX);
         int step = Math.max(BAR_WIDTH_MIN, Math.min(BAR_WIDTH_MAX, WIDTH_MAX / drawn.size()));
@@ -33,7 +37,7 @@ public record BarChart(int width, int height, List<Bar> bars, String first, Stri
         for (int i = 0; i < drawn.size(); i++) {
             Bucket bucket = drawn.get(i);
             double share = most > 0 && bucket.count() > 0 ? bucket.count() / most : 0;
-            // a bucket that is not empty is always visible
+            // Keep every non-empty bucket visible.
             double height = share == 0 ? 0 : Math.max(1, share * HEIGHT);
             bars.add(new Bar(
                     Integer.toString(i * step),
@@ -62,7 +66,10 @@ public record BarChart(int width, int height, List<Bar> bars, String first, Stri
                 + DisplayFormat.value(highest.count()) + ", are in " + highest.bounds();
     }
 
-    /** The percentage of {@code value} in {@code most}; 0 if it has no meaning. */
+    /**
+     * Formats the magnitude of {@code value} as a percentage of {@code most}, capped at 100. Returns "0" if the ratio
+     * is undefined.
+     */
     static String percent(double value, double most) {
         return Double.isFinite(value) && Double.isFinite(most) && most > 0
                 ? decimal(Math.min(100, 100 * Math.abs(value) / most))

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A bucket of a histogram, with the number of observations in it alone.
+ * A histogram bucket with its non-cumulative observation count.
  *
- * @param upper bound. The lower bound is the upper one of the previous bucket, or part of a native histogram
+ * @param lower the lower bound, which in a classic histogram is the previous bucket's upper bound
  */
 record Bucket(double lower, double upper, double count) {
-    /** Visits the buckets of a histogram of either kind, in ascending order. */
+    /** Visits the buckets of a classic or native histogram in ascending order. */
     static void forEach(StoredDistribution histogram, Consumer<Bucket> action) {
         if (NativeBucketRows.isNative(histogram)) {
             NativeBucketRows.forEach(
@@ -24,7 +24,7 @@ record Bucket(double lower, double upper, double count) {
         }
     }
 
-    /** Classic buckets count all observations up to their bound. */
+    /** Visits the buckets of a classic histogram, converting cumulative counts to per-bucket counts. */
     private static void forEachClassic(StoredDistribution histogram, Consumer<Bucket> action) {
         double lower = Double.NEGATIVE_INFINITY;
         double below = 0;
@@ -41,7 +41,10 @@ record Bucket(double lower, double upper, double count) {
         }
     }
 
-    /** The count as a number, from the text in the API. */
+    /**
+     * Returns the observation count that the API reports: {@code floatCount} if it is positive, and otherwise the
+     * unsigned {@code count}.
+     */
     static double count(double floatCount, long count) {
         return Double.parseDouble(Numbers.formatCount(floatCount, count));
     }
@@ -58,7 +61,7 @@ record Bucket(double lower, double upper, double count) {
                 : DisplayFormat.rounded(lower) + " to " + DisplayFormat.rounded(upper);
     }
 
-    /** Returns the buckets of a histogram, of which each run of {@code together} is merged into one. */
+    /** Returns the histogram's buckets, with every {@code together} adjacent buckets merged into one. */
     static List<Bucket> merged(StoredDistribution histogram, int together) {
         List<Bucket> merged = new ArrayList<>();
         int[] position = {0};

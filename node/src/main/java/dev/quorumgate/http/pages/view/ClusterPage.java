@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster as this node sees it, with what the members report about themselves. The terms are those of {@code quorumgate
- * status}.
+ * The view model of the cluster page: the cluster as this node sees it, with each member's status report. The page uses
+ * the same terms as {@code quorumgate status}.
  *
- * @param node what this node reports about itself
- * @param leader the leader, if a majority has just confirmed it
+ * @param node this node's status report
+ * @param leader the leader's name, or empty unless a quorum has just confirmed the leader
  */
 public record ClusterPage(
         String clusterId, NodeReport node, ClusterView view, Optional<String> leader, List<MemberRow> members) {
     /**
-     * The page.
+     * Builds the cluster page from the members' status reports.
      *
-     * @param isCurrent whether a majority has just confirmed that this node is current
+     * @param isCurrent true if a quorum has just confirmed that this node is up to date
      */
     public static ClusterPage of(String clusterId, NodeReport node, ClusterView view, boolean isCurrent) {
         return new ClusterPage(
@@ -32,17 +32,17 @@ public record ClusterPage(
                         .toList());
     }
 
-    /** How many members have answered. */
+    /** Formats the number of members that responded, such as {@code 2 of 3}. */
     public String answering() {
         return view.reports().size() + " of " + view.configuration().all().size();
     }
 
-    /** The highest known value, or a dash. */
+    /** Formats the highest reported commit index, or returns a dash if it is unknown. */
     public String commitIndex() {
         return view.commitIndex() < 0 ? "–" : DisplayFormat.count(view.commitIndex());
     }
 
-    /** The value of this node. */
+    /** Formats this node's applied index, or returns a dash if it is unknown. */
     public String appliedIndex() {
         return node.appliedIndex() < 0 ? "–" : DisplayFormat.count(node.appliedIndex());
     }

@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Writes numbers, times and lines of shell for people. */
+/** Formats numbers, times and labels for display in the web UI. */
 public final class DisplayFormat {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final char CONTROL_PICTURES = '\u2400';
@@ -23,30 +23,30 @@ public final class DisplayFormat {
 
     private DisplayFormat() {}
 
-    /** {@code 50,000}. */
+    /** Formats a count with thousands separators, such as {@code 50,000}. */
     public static String count(long count) {
         return String.format(Locale.ROOT, "%,d", count);
     }
 
-    /** {@code 1 group}, {@code 2 groups}. */
+    /** Formats a count with a singular or plural noun, such as {@code 1 group} or {@code 2 groups}. */
     public static String count(long count, String one) {
         return count(count) + " "
                 + (count == 1 ? one : one.endsWith("y") ? one.substring(0, one.length() - 1) + "ies" : one + "s");
     }
 
-    /** {@code 1.5 KiB}, as in all other output for operators. */
+    /** Formats a size in the binary units that all operator-facing output uses, such as {@code 1.5 KiB}. */
     public static String bytes(long bytes) {
         return ByteCount.text(bytes);
     }
 
-    /** {@code non-voter}. */
+    /** Formats a Raft role in lower case, such as {@code non-voter}. */
     public static String role(RaftStatus.Role role) {
         return role == RaftStatus.Role.NONE
                 ? "not participating"
                 : role.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** A sample value, as a plain decimal unless that would be long. */
+    /** Formats a sample value, using an exponent only if the value is very large or very small. */
     public static String value(double value) {
         String text = Numbers.format(value);
         double magnitude = Math.abs(value);
@@ -55,7 +55,7 @@ public final class DisplayFormat {
                 : text;
     }
 
-    /** A number, rounded to its first digits. */
+    /** Formats a number with four significant digits. Integers are not rounded. */
     public static String rounded(double value) {
         if (!Double.isFinite(value) || value == Math.rint(value)) {
             return value(value);
@@ -63,40 +63,43 @@ public final class DisplayFormat {
         return value(new BigDecimal(value).round(new MathContext(4)).doubleValue());
     }
 
-    /** RFC 3339 in UTC, to the millisecond. */
+    /** Formats a time as RFC 3339 in UTC, with millisecond precision. */
     public static String time(Instant time) {
         return new Timestamps(ZoneOffset.UTC).format(time.truncatedTo(ChronoUnit.MILLIS));
     }
 
-    /** RFC 3339 in UTC, to the second. */
+    /** Formats a time as RFC 3339 in UTC, with second precision. */
     public static String second(Instant time) {
         return time(time.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    /** A time in Unix nanoseconds. */
+    /** Converts Unix nanoseconds to an instant. */
     public static Instant instant(long nanos) {
         return Instant.ofEpochSecond(Math.floorDiv(nanos, NANOS_PER_SECOND), Math.floorMod(nanos, NANOS_PER_SECOND));
     }
 
-    /** A time in Unix nanoseconds, where 0 means never. */
+    /** Converts Unix nanoseconds to an instant. Returns empty for 0, which means "never". */
     static Optional<Instant> instantOrNever(long nanos) {
         return nanos == 0 ? Optional.empty() : Optional.of(instant(nanos));
     }
 
-    /** The age of a time, {@code 3 min ago}. The script on the page updates it in the same words. */
+    /**
+     * Formats a past time relative to now, such as {@code 3 min ago}. The page script uses the same wording when it
+     * updates the text.
+     */
     public static String ago(Instant time, Instant now) {
         long seconds = Math.max(0, Duration.between(time, now).toSeconds());
         return seconds < 1 ? "just now" : span(seconds) + " ago";
     }
 
-    /** Like {@link #ago}, for a time that may be ahead: {@code in 3 min}. */
+    /** Formats a past or future time relative to now, such as {@code 3 min ago} or {@code in 3 min}. */
     public static String fromNow(Instant time, Instant now) {
         return time.isAfter(now.plusSeconds(1))
                 ? "in " + span(Duration.between(now, time).toSeconds())
                 : ago(time, now);
     }
 
-    /** {@code 3 min}, {@code 2 h}, {@code 5 d}. */
+    /** Formats a duration in a single unit, such as {@code 3 min}, {@code 2 h} or {@code 5 d}. */
     public static String span(long seconds) {
         if (seconds < 120) {
             return seconds + " s";
@@ -107,7 +110,7 @@ public final class DisplayFormat {
         return seconds < 48 * 3600 ? seconds / 3600 + " h" : count(seconds / 86_400) + " d";
     }
 
-    /** {@code 1.25 ms}, {@code 3.0 s}. */
+    /** Formats a latency in milliseconds or seconds, such as {@code 1.25 ms} or {@code 3.0 s}. */
     public static String latency(Duration duration) {
         double millis = duration.toNanos() / 1e6;
         return millis < 1000
@@ -116,8 +119,8 @@ public final class DisplayFormat {
     }
 
     /**
-     * A label name or value, truncated to a number of characters. Control characters become visible, because browsers drop
-     * them.
+     * Truncates a label name or value to {@code max} characters, and replaces control characters with visible symbols,
+     * because browsers drop them.
      */
     public static String label(String text, int max) {
         StringBuilder shown = new StringBuilder(cut(text, max));
@@ -129,12 +132,15 @@ public final class DisplayFormat {
         return shown.toString();
     }
 
-    /** The reason for a refusal. Clients get the most common one in the words of the Pushgateway, which are hard to read. */
+    /**
+     * Formats the reason why a push was rejected. Simplifies the most common reason, a type conflict, which clients get
+     * in the Pushgateway's hard-to-read wording.
+     */
     public static String reason(String reason) {
         return TypeConflictMessage.simplify(reason);
     }
 
-    /** The text, truncated to a number of characters. */
+    /** Truncates a string to {@code max} characters, and appends the number of characters omitted, if any. */
     public static String cut(String text, int max) {
         if (text.length() <= max) {
             return text;

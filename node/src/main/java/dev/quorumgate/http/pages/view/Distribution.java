@@ -13,19 +13,19 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The distribution of a summary or histogram.
+ * The view model of one summary or histogram series.
  *
- * @param kind short name of the kind
- * @param mean empty if there are no observations, or if their sum is not a number
- * @param rows quantiles, or buckets with their own counts
- * @param chart of the buckets; empty for quantiles, and without buckets
- * @param more number of omitted rows
+ * @param kind the display name of the type, such as {@code summary}
+ * @param mean the formatted mean, or an empty string if there are no observations or their sum is not finite
+ * @param rows the quantiles, or the buckets with their non-cumulative counts
+ * @param chart the bucket chart, or empty for a summary or a histogram without buckets
+ * @param more the number of omitted rows
  */
 public record Distribution(
         String kind, String count, String sum, String mean, List<Row> rows, Optional<BarChart> chart, int more) {
     private static final int ROWS_MAX = 200;
 
-    /** A row of a table. The length of its bar is a percentage of the longest one. */
+    /** A table row for one quantile or bucket. {@code percent} is the length of its bar relative to the longest bar. */
     public record Row(String name, String value, String percent) {}
 
     static Distribution ofSummary(StoredDistribution stored) {
@@ -84,7 +84,7 @@ public record Distribution(
                 buckets - rows.size());
     }
 
-    /** Returns the count and the mean in words. */
+    /** Describes the observation count and mean, such as {@code 12 observations, mean 0.5}. */
     static String describe(Histogram numbers) {
         String mean = mean(numbers);
         return Numbers.formatCount(numbers.getSampleCountFloat(), numbers.getSampleCount()) + " observations"

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A metric family of a group.
+ * The view model of one metric family in a group.
  *
- * @param type short name of the type
- * @param pushed time of the push
- * @param series the series shown
- * @param seriesCount number of all series
- * @param isWithheld whether scrapes omit the family because of another group's series
+ * @param type the display name of the metric type
+ * @param pushed the time when the family was last pushed
+ * @param series the series to display
+ * @param seriesCount the total number of series, including omitted series
+ * @param isWithheld true if scrapes omit the family because it conflicts with another group's series
  */
 public record FamilyView(
         String name,
@@ -30,13 +30,18 @@ public record FamilyView(
         List<SeriesView> series,
         int seriesCount,
         boolean isWithheld) {
-    /** Each series of a page has its selector, so long ones would make the page large. */
+    /**
+     * The maximum length of a series selector. A page contains a selector for each series, so long selectors would
+     * bloat it.
+     */
     private static final int SELECTOR_LENGTH_MAX = 500;
 
     private static final String INSTANCE = "instance";
 
     /**
-     * @param room how many lines the series may take; the last series may exceed it
+     * Builds the view model with as many series as fit in a line budget.
+     *
+     * @param room the number of table lines available, which the last series may exceed
      */
     static FamilyView of(StateView view, GroupFamily held, GroupingKey key, int room) {
         MetricFamily family = held.family();
@@ -50,7 +55,10 @@ public record FamilyView(
         return with(view, held, key, series);
     }
 
-    /** Returns a family with only the value of its first series. The charts of a whole list of groups would take megabytes. */
+    /**
+     * Builds a preview with only the value of the family's first series. Charts are omitted, because they would add
+     * megabytes to the group list.
+     */
     static FamilyView preview(StateView view, GroupFamily held, GroupingKey key) {
         MetricFamily family = held.family();
         MetricCursor metric = family.cursor();
@@ -74,8 +82,8 @@ public record FamilyView(
     }
 
     /**
-     * Each series has the labels of the group. It also gets an empty {@code instance} unless it has one, so that Prometheus
-     * adds none.
+     * Returns a series' labels without the grouping labels, and without the empty {@code instance} label that the
+     * gateway adds to stop Prometheus from setting its own.
      */
     private static List<Label> ownLabels(List<Label> all, GroupingKey key) {
         return all.stream()
@@ -85,22 +93,25 @@ public record FamilyView(
                 .toList();
     }
 
-    /** The number of lines that the series take. */
+    /** Returns the number of table lines that the displayed series occupy. */
     int lines() {
         return series.stream().mapToInt(SeriesView::lines).sum();
     }
 
-    /** The value of the only series; empty if there are several. */
+    /** Returns the family's only series, or empty if the family has several series or none is displayed. */
     public Optional<SeriesView> only() {
         return seriesCount == 1 && series.size() == 1 ? Optional.of(series.get(0)) : Optional.empty();
     }
 
-    /** The only series, if it has no labels beyond those of the group. It then needs no table. */
+    /**
+     * Returns the family's only series if it has no labels besides the grouping labels, in which case the family needs
+     * no table.
+     */
     public Optional<SeriesView> unlabelled() {
         return only().filter(series -> series.labels().isEmpty());
     }
 
-    /** Length of a bar in percent of the longest one. */
+    /** Returns the length of a series' bar as a percentage of the family's longest bar. */
     public String percent(SeriesView one) {
         double most = series.stream()
                 .mapToDouble(SeriesView::number)
@@ -111,12 +122,15 @@ public record FamilyView(
         return BarChart.percent(one.number(), most);
     }
 
-    /** The address of the graph of this metric for a group. */
+    /** Returns the URL of the Prometheus graph of this metric in the given group. */
     public String graph(String prometheus, GroupRow group) {
         return Links.graph(prometheus, name, type.equals("summary") || type.endsWith("histogram"), group.labels());
     }
 
-    /** The selector of this metric with these labels; empty if it is too long for a button. */
+    /**
+     * Builds a series selector for this metric and the given labels. Returns empty if the selector is too long to embed
+     * in a button, or has too many matchers.
+     */
     public Optional<String> selector(List<Label> labels) {
         return Optional.of(Links.selector(name, labels))
                 .filter(text -> text.length() <= SELECTOR_LENGTH_MAX && labels.size() < GroupSelector.MATCHERS_MAX);
@@ -126,17 +140,19 @@ public record FamilyView(
         return series.size() > 1;
     }
 
-    /** The point in time that a value stands for, if the name of the family says that it is one. */
+    /**
+     * Returns the series' value as an instant, or empty unless the metric name and the value suggest a Unix timestamp.
+     */
     public Optional<Instant> time(SeriesView one) {
         return Units.time(name, one.number());
     }
 
-    /** The value as people say it: {@code 27.6 GiB}. */
+    /** Formats the series' value in a human-readable unit if possible, such as {@code 27.6 GiB}. */
     public String spoken(SeriesView one) {
         return Units.text(name, unit, one.number()).orElse(one.value());
     }
 
-    /** The exact value, if {@link #spoken} is another text; otherwise empty. */
+    /** Returns the series' exact value, or an empty string if {@link #spoken} returns the same text. */
     public String exact(SeriesView one) {
         return spoken(one).equals(one.value()) ? "" : one.value();
     }

@@ -9,14 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a user has chosen on the list of groups, and the links that change it.
+ * The search, filter and sort order that the user selected for the group list. Also builds the URLs that change the
+ * selection.
  *
- * @param search as it was typed
+ * @param search the search text as the user typed it
  */
 public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order) {
     private static final GroupOrder NEWEST_FIRST = new GroupOrder(GroupOrder.Sort.AGE, GroupOrder.Direction.ASC);
 
-    /** A column to order by. */
+    /** A sortable column of the group list. */
     public record Column(String title, GroupOrder.Sort sort, GroupOrder.Direction first, boolean isNumber) {}
 
     public static final List<Column> SORTED_COLUMNS = List.of(
@@ -32,7 +33,10 @@ public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order
         return order.sort() == column.sort;
     }
 
-    /** The order for screen readers. Ages count as points in time, so the youngest is the highest. */
+    /**
+     * Returns a column's {@code aria-sort} attribute for screen readers. The age column shows push times, so ascending
+     * age is reported as descending.
+     */
     public String ariaSort(Column column) {
         if (!isSortedBy(column)) {
             return "none";
@@ -41,7 +45,10 @@ public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order
         return ascending ? "ascending" : "descending";
     }
 
-    /** A link that orders the list by a column, or reverses that order. */
+    /**
+     * Returns the URL that sorts the list by a column, or reverses the order if the list is already sorted by that
+     * column.
+     */
     public String sortedBy(Column column) {
         GroupOrder.Direction direction = !isSortedBy(column)
                 ? column.first
@@ -60,7 +67,7 @@ public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order
         return Links.to("groups", parameters.toArray(String[]::new));
     }
 
-    /** The parameters that a new search keeps. */
+    /** Returns the filter and sort parameters that are preserved when the user submits a new search. */
     public Map<String, String> kept() {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (isFailingOnly) {

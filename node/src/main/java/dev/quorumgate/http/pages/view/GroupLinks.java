@@ -12,10 +12,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The links to a group, relative to the directory of the pages.
+ * The URLs of a group, relative to the web UI's base path.
  *
- * @param query with the labels of the group, for its own page
- * @param path for pushes, after {@code metrics} and {@code api/v2/groups}; empty if no path identifies the group
+ * @param query the grouping labels as a query string, for the group page
+ * @param path the grouping key as the URL path that follows {@code metrics} or {@code api/v2/groups}, or empty if no
+ *     path can identify the group
  */
 public record GroupLinks(String query, Optional<String> path) {
     static GroupLinks of(GroupingKey key, NameRules names) {
@@ -28,7 +29,6 @@ public record GroupLinks(String query, Optional<String> path) {
                 .collect(Collectors.joining("&"));
     }
 
-    /** The labels with the job first. */
     static List<Label> jobFirst(GroupingKey key) {
         return Stream.concat(
                         key.labels().stream().filter(GroupLinks::isJob),

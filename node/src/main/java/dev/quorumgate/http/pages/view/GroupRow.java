@@ -14,13 +14,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A group in a list.
+ * The view model of one row in the group list.
  *
- * @param id stable for the same group, and valid as an HTML attribute
- * @param labels with the job first
- * @param pushed time of the last successful push; empty for never
- * @param failure why it is failing; empty if it is not
- * @param preview the first families, with one series each
+ * @param id a stable identifier of the group that is valid in an HTML attribute
+ * @param labels the grouping labels, with {@code job} first
+ * @param pushed the time of the last successful push, or empty if there was none
+ * @param failure the reason why the group is failing, or empty if it is not failing
+ * @param preview the group's first few families, with one series each
  */
 public record GroupRow(
         String id,
@@ -34,9 +34,9 @@ public record GroupRow(
         GroupSize size,
         List<FamilyView> preview) {
     /**
-     * Why a group is failing.
+     * The refused push or failed run that made a group fail.
      *
-     * @param title the kind of the cause
+     * @param title a heading for the kind of failure, such as "Run failed"
      */
     public record Failure(String title, boolean isRefusal, Instant time, String reason, String source, String output) {
         public static Failure of(FailureCause fault) {
@@ -58,10 +58,10 @@ public record GroupRow(
     private static final int LABELS_MAX = 12;
     private static final int TITLE_LENGTH_MAX = 80;
 
-    /** Longer paths appear only on the page of the group. */
+    /** The maximum length of a group's URL path in the group list. Longer paths appear only on the group page. */
     private static final int PATH_LENGTH_MAX = 2000;
 
-    /** The labels that the list shows. */
+    /** Returns the grouping labels that the group list displays, which are limited in number. */
     public List<Label> firstLabels() {
         return labels.subList(0, Math.min(LABELS_MAX, labels.size()));
     }
@@ -74,12 +74,15 @@ public record GroupRow(
         return labels.size() - firstLabels().size();
     }
 
-    /** A short name. */
+    /** Returns the job name, truncated for use as a title. */
     public String title() {
         return DisplayFormat.label(labels.get(0).value(), TITLE_LENGTH_MAX);
     }
 
-    /** The path that the list uses to delete the group. */
+    /**
+     * Returns the URL path with which the group list deletes this group, or empty if the group has no path or the path
+     * is too long.
+     */
     public Optional<String> shortPath() {
         return address.path().filter(path -> path.length() <= PATH_LENGTH_MAX);
     }

@@ -21,15 +21,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The details of a group.
+ * The view model of the group page.
  *
- * @param lastFailure why it is failing, or else the last refused push
- * @param times the two metrics that the gateway adds
- * @param lastSource host that replaced the group last; empty if unknown
- * @param otherHost another host that keeps replacing the group
- * @param families the families shown
- * @param text the group in the text format, as far as it is shown
- * @param textIsWhole whether {@code text} is complete
+ * @param lastFailure the reason why the group is failing, or otherwise its last refused push, if any
+ * @param times the push time and failure time gauges that the gateway adds
+ * @param lastSource the host that last replaced the group, or an empty string if unknown
+ * @param otherHost a second host that keeps replacing the group, if any
+ * @param families the families to display
+ * @param text the group in the Prometheus text format, possibly truncated
+ * @param textIsWhole true if {@code text} contains all families
  */
 public record GroupView(
         GroupRow row,
@@ -44,7 +44,7 @@ public record GroupView(
         boolean textIsWhole) {
     private static final int FAMILIES_MAX = 150;
 
-    /** The number of series, quantiles and buckets, which make a page long. */
+    /** The maximum number of table lines on the page. Each series, quantile and bucket takes one line. */
     private static final int LINES_MAX = 350;
 
     private static final int LINES_PER_FAMILY_MAX = 200;
@@ -83,14 +83,17 @@ public record GroupView(
                 whole);
     }
 
-    /** Appends whole families while they fit into the given number of bytes. Returns false if some are missing. */
+    /**
+     * Appends whole families in the Prometheus text format while they fit in {@code bytesMax}. Returns false if any
+     * family was omitted.
+     */
     private static boolean appendText(ByteBuilder text, List<GroupFamily> families, int bytesMax) {
         for (GroupFamily held : families) {
             MetricFamily family = held.family();
             FamilyMetadata metadata = family.metadata();
             int before = text.length();
             if (before + family.byteCount() > bytesMax) {
-                return false; // decided without rendering: the stored form is shorter than its text
+                return false; // no need to render: the text is longer than the stored form
             }
             TextDialect.PROMETHEUS.appendHeader(
                     text, metadata.name(), metadata.help(), metadata.unit(), metadata.type());
@@ -103,7 +106,7 @@ public record GroupView(
         return true;
     }
 
-    /** Whether the group is small enough to show all of it at once. */
+    /** Returns true if the group is small enough to be displayed fully expanded. */
     public boolean isSmall() {
         return row.families() <= SMALL_FAMILIES && row.size().series() <= SMALL_SERIES;
     }

@@ -19,15 +19,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The list of groups, or the result of a search.
+ * The view model of the group list, optionally filtered by a search.
  *
- * @param jobs the first jobs that a search has found
- * @param jobCount number of all jobs that it has found
- * @param failing number of groups found that are failing
- * @param stored number of groups in the store
- * @param series number of series in the store
- * @param mayDelete whether this node allows deleting all groups found
- * @param hasPermissionToDelete whether the rules allow the user that
+ * @param jobs the first few jobs that match the search
+ * @param jobCount the total number of jobs that match the search
+ * @param failing the number of matching groups that are failing
+ * @param stored the total number of stored groups
+ * @param series the total number of stored series
+ * @param mayDelete true if this node's configuration allows deleting all matching groups
+ * @param hasPermissionToDelete true if the user has permission to delete all matching groups
  */
 public record GroupsPage(
         GroupFilter filter,
@@ -40,20 +40,23 @@ public record GroupsPage(
         long series,
         boolean mayDelete,
         boolean hasPermissionToDelete) {
-    /** The maximum length of a label in the list. */
+    /** The maximum displayed length of a label in lists. */
     public static final int VALUE_LENGTH_MAX = 160;
 
     private static final int JOBS_MAX = 5;
 
-    /** The rows share this number of values, so a short list shows more of each group. */
+    /**
+     * The maximum number of metric values previewed on a page. The rows share this budget, so a short list shows more
+     * values per group.
+     */
     private static final int VALUES_MAX = 150;
 
     private static final int VALUES_PER_ROW_MAX = 10;
 
     /**
-     * Runs the search.
+     * Runs the group query, and builds the page from its results.
      *
-     * @param adminApi whether this node allows deleting everything
+     * @param adminApi true if the admin API is enabled, which allows deleting all groups
      */
     public static GroupsPage of(
             GroupFilter filter, GroupQuery query, PageData data, boolean adminApi, Permissions user, NameRules names)
@@ -92,13 +95,13 @@ public record GroupsPage(
 
     private static GroupPage page(List<Group> listed, GroupQuery query) throws InvalidParameterException {
         GroupPage page = GroupPage.of(listed, query);
-        // If all groups of the last page have been deleted, the page before it is the last one now.
+        // If all groups on the last page were deleted, show the previous page.
         return page.groups().isEmpty() && !listed.isEmpty()
                 ? GroupPage.of(listed, query.after(page.previousCursor()))
                 : page;
     }
 
-    /** The request that deletes all groups found, without their expected number. */
+    /** Returns the API URL that deletes all matching groups, without the {@code expected_count} parameter. */
     public String deleting() {
         return Links.to("api/v2/groups", SearchQuery.PARAMETER, filter.search(), "all", "true");
     }

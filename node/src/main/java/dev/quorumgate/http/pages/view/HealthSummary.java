@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of the cluster in a sentence, for each page.
+ * The one-sentence summary of cluster health that every web UI page shows.
  *
- * @param mood a class of the style sheet
- * @param hasLeader whether a change could be stored now
- * @param nodes the members that have answered; empty for a single node
+ * @param mood the CSS class for the severity
+ * @param hasLeader true if the cluster has a leader that can accept writes
+ * @param nodes the members that responded, or an empty list in a single-node cluster
  */
 public record HealthSummary(String mood, String sentence, boolean hasLeader, List<NodeLink> nodes) {
-    /** A member, and the address of its first page if it reports one. */
+    /** A member's name, and the URL of its web UI if the member reports one. */
     public record NodeLink(String name, Optional<String> href) {}
 
     public static HealthSummary of(ClusterView view, boolean isCurrent) {
@@ -32,7 +32,7 @@ public record HealthSummary(String mood, String sentence, boolean hasLeader, Lis
             return new HealthSummary("error", "More than one leader: " + up + ".", true, nodes);
         }
         if (!isCurrent) {
-            // A read is also late if this node is merely slow.
+            // The read may have timed out only because this node is slow.
             return view.leader().isPresent() && safety.tolerance() >= 0
                     ? new HealthSummary("warning", "Degraded: " + up + ", but this node lags behind.", true, nodes)
                     : new HealthSummary("error", "No leader: " + up + ".", false, nodes);

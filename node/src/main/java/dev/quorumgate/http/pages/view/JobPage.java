@@ -20,13 +20,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The page of a job.
+ * The view model of the job page, which shows one job with its checks and runs.
  *
- * @param checks those on this page of the table
- * @param shared the labels that all checks have, except {@code job}; empty for a single check
- * @param subject the chosen check, or else the one that gives the job its state. It may be on another page
- * @param chosen the check whose runs and settings are shown; without one, those of the whole job
- * @param mayRetire whether the user may delete all that it sees of the job
+ * @param checks the checks on the current page of the checks table
+ * @param shared the labels common to all checks, except {@code job}; empty if the job has only one check
+ * @param subject the selected check, or otherwise the check that determines the job's state. It may be on another page
+ *     of the table
+ * @param chosen the check whose runs and settings the user selected, or empty to show the whole job
+ * @param mayRetire true if the user may delete all of the job's groups that are visible to the user
  */
 public record JobPage(
         JobRow row,
@@ -36,15 +37,15 @@ public record JobPage(
         Optional<CheckRow> subject,
         Optional<CheckRow> chosen,
         boolean mayRetire) {
-    /** Docker uses the short id of a container as its host name. */
+    /** Matches a short container ID, which Docker uses as the container's host name. */
     private static final Pattern SHORT_ID = Pattern.compile("(?!\\d+$)[0-9a-f]{12}");
 
     private static final Pattern NAME_OF_A_RUN = Pattern.compile(".*(run|build|pipeline|job)_?(i?id|number)?");
     private static final Pattern DATE = Pattern.compile("20\\d\\d([-_]?\\d\\d){2}([T_ ].*)?");
 
-    /** A check in the table of its job. */
+    /** A row of the checks table on the job page. */
     public record CheckRow(Job.CheckState check, JobRow.NextRun next, List<Label> shared, NameRules names) {
-        /** The name of the check in links and in the API. */
+        /** Returns the ID that identifies the check in URLs and in the API. */
         public String id() {
             return Label.format(check.address().labels());
         }
@@ -74,12 +75,14 @@ public record JobPage(
         }
 
         /**
-         * Returns the shell line that reports the exit code of the command before it; empty if no path leads to this check.
+         * Builds a shell command that pings this check with the previous command's exit code. Returns empty if no URL
+         * path can identify the check.
          *
-         * @param parameter encoded for a query; it may be empty
+         * @param parameter an additional URL-encoded query parameter, or an empty string
          */
         public Optional<String> pingLine(PageLayout frame, String parameter) {
-            // A rule may match the labels that it leaves out of the address.
+            // If the run labels do not come from a ping, keep the full grouping key: a rule may match labels that it
+            // omits from the check key.
             boolean isOfPing = check.description()
                     .flatMap(known -> known.settings().runLabels())
                     .isPresent();
@@ -93,7 +96,10 @@ public record JobPage(
             });
         }
 
-        /** Returns how a shell gets the value that a star stands for. */
+        /**
+         * Returns a shell expression for a label value that changes from run to run, which the check key shows as
+         * {@code *}. Returns empty if the value is constant.
+         */
         private Optional<String> generated(Label label) {
             String lasting = check.address()
                     .asMap()
@@ -102,7 +108,12 @@ public record JobPage(
         }
     }
 
-    /** Pods and containers have their names as host names. Dates and build ids have to come from the script. */
+    /**
+     * Returns a shell expression that produces a per-run label value. Pod and container names are available as the host
+     * name, but the script must supply dates and build IDs in {@code RUN_ID}.
+     *
+     * @param lasting the label's value in the check key, where {@code *} replaces the per-run part
+     */
     static String shellValue(Label label, String lasting) {
         String prefix = lasting.substring(0, Math.max(0, lasting.lastIndexOf('*')));
         String generated = label.value().substring(prefix.length());
@@ -115,23 +126,23 @@ public record JobPage(
     }
 
     /**
-     * A setting that some checks may need.
+     * A suggested setting, and the checks that may need it.
      *
-     * @param rules entries for all these checks
+     * @param rules the rules file entries that apply the setting to these checks
      */
     public record Advice(String sentence, String parameter, String rules, List<CheckRow> checks) {}
 
     /**
-     * Returns the page; empty if there is no such job.
+     * Builds the page of the named job, or returns empty if the job does not exist.
      *
-     * @param check the id of the chosen check. A link to one that has been retired still shows its job
+     * @param check the ID of the selected check. If the check has been retired, the page shows the whole job
      */
     public static Optional<JobPage> of(
             String name, String check, long offset, PageData data, PageLayout frame, NameRules names) {
         List<GroupingKey> addresses = new ArrayList<>();
         Optional<Job> found = data.judge().page(name, (position, address) -> {
             addresses.add(address);
-            // The first check has the worst state, which each page explains.
+            // Always include the first check: it has the worst state, which every page explains.
             return position == 0
                     || (position >= offset && position < offset + Paging.ROWS)
                     || (!check.isEmpty() && Label.format(address.labels()).equals(check));
@@ -185,7 +196,7 @@ public record JobPage(
         return row.job().checkCount() > 1;
     }
 
-    /** The address without the offset, for paging. */
+    /** Returns this page's URL without the offset, as the base for pagination links. */
     public String address() {
         return Links.to(
                 "job",
@@ -195,7 +206,10 @@ public record JobPage(
                 chosen.map(CheckRow::id).orElse(""));
     }
 
-    /** Returns the link that chooses a check, and stays on this page of the table. An empty id chooses the whole job. */
+    /**
+     * Returns the URL that selects a check and stays on the current page of the checks table. An empty ID selects the
+     * whole job.
+     */
     public String link(String check) {
         String offset = paging.offset() == 0 ? "" : Long.toString(paging.offset());
         return Links.to("job", "name", row.job().name(), "check", check, "offset", offset);
@@ -213,7 +227,7 @@ public record JobPage(
         return chosen.map(CheckRow::strip).orElseGet(row::strip);
     }
 
-    /** The output of the last failure, if its run is too old for the table. */
+    /** Returns the last failure that has output, if its run is too old to appear in the runs table. */
     public Optional<FailureCause> olderOutput() {
         return row.job()
                 .lastOutput()
@@ -224,7 +238,9 @@ public record JobPage(
                                 .noneMatch(run -> run.output().equals(fault.output())));
     }
 
-    /** Each setting appears once, however many checks need it. */
+    /**
+     * Returns the suggested settings for the displayed checks. A setting that several checks need appears only once.
+     */
     public List<Advice> advice() {
         Map<List<String>, Map<CheckRow, String>> rules = new LinkedHashMap<>();
         for (CheckRow each : chosen.map(List::of).orElse(checks)) {

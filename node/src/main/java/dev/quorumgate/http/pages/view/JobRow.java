@@ -20,9 +20,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A job in a list. */
+/** The view model of one row in the job list. */
 public record JobRow(Job job, NextRun next, List<String> teams) {
-    /** A job may have 100,000 groups, which nearly always belong to one team. */
+    /**
+     * The number of groups sampled to find a job's teams. A job may have 100,000 groups, but they nearly always belong
+     * to one team.
+     */
     private static final int TEAM_SAMPLE = 20;
 
     private static final long MINUTE = 60;
@@ -30,11 +33,11 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     private static final long DAY = 86_400;
 
     /**
-     * The next run of a job or a check, as of now.
+     * The next expected run of a job or check, evaluated at the time of rendering.
      *
-     * @param isPast whether it should have come already
-     * @param isLate whether it is missing, but within its grace
-     * @param isMissed whether it is overdue, and no failure says why
+     * @param isPast true if the schedule is regular and the expected time has passed
+     * @param isLate true if the run is missing, but still within its grace period
+     * @param isMissed true if the run is overdue, and no failure explains its absence
      */
     public record NextRun(
             Optional<Job.Expectation> expectation,
@@ -64,7 +67,10 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
             return expectation.filter(known -> known.schedule().isRegular()).isPresent();
         }
 
-        /** Whether the state rests on a learned interval, which may be wrong. */
+        /**
+         * Returns true if the job or check is overdue according to an interval learned from its run history, which may
+         * be wrong.
+         */
         public boolean isGuess() {
             return state == Job.State.OVERDUE
                     && expectation
@@ -98,7 +104,10 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                     .orElse("");
         }
 
-        /** The default follows from the due times, which an open run may postpone. */
+        /**
+         * Formats the grace period. If none is configured, derives the default from the due times, which a run in
+         * progress may postpone.
+         */
         public String grace() {
             long seconds = due().overdue() - due().latest();
             Duration usual = seconds < 2 * MINUTE
@@ -110,7 +119,10 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                     .orElse(Quantities.shortText(usual) + (isRunning ? " while it runs" : ""));
         }
 
-        /** Explains a deadline that is later than the due time plus the grace period; otherwise an empty text. */
+        /**
+         * Explains why the deadline is later than the expected time plus the grace period. Returns an empty string if
+         * it is not later.
+         */
         public String graceExtension() {
             Job.Expectation known = expectation.orElseThrow();
             long allowance = isRegular() ? due().latest() - due().expected() : 0;
@@ -150,7 +162,10 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
         return new JobRow(job, NextRun.of(job.expectation(), job.state(), job.runningSince(), data.now()), teams);
     }
 
-    /** A job without stored groups is known from a refused push, a rule, or groups that are gone. */
+    /**
+     * Returns a sample of the job's grouping keys. For a job without stored groups, the keys come from a refused push,
+     * group tombstones or rules.
+     */
     private static Stream<GroupingKey> sampleKeys(Job job, StateView view) {
         List<GroupingKey> keys = new ArrayList<>();
         job.failure().map(FailureCause::key).ifPresent(keys::add);
@@ -165,7 +180,10 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                 : keys.stream();
     }
 
-    /** The label of a rule wins, as in an alert. */
+    /**
+     * Returns a group's {@code team} label, or an empty string. As in alerts, a label set by a rule overrides the
+     * grouping label.
+     */
     private static String teamOf(GroupingKey key, Rules rules) {
         return Stream.concat(
                         rules.first(key, Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()).stream(),
@@ -180,7 +198,7 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
         return DisplayFormat.label(String.join(", ", teams), GroupsPage.VALUE_LENGTH_MAX);
     }
 
-    /** Stable for the same job, and valid as an HTML attribute. */
+    /** Returns a stable identifier of the job that is valid in an HTML attribute. */
     public String id() {
         return Long.toHexString(Hash64.of(job.name()));
     }
@@ -199,7 +217,11 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                 && job.runs().stream().allMatch(run -> run.result() == PastRun.Result.MISSED);
     }
 
-    /** The labels that distinguish a group or a check from the others of its job, without those that are shown elsewhere. */
+    /**
+     * Formats the labels that distinguish a group or check within its job.
+     *
+     * @param known the labels to omit because the page shows them elsewhere
+     */
     public static String ownLabels(GroupingKey key, List<Label> known) {
         return DisplayFormat.label(
                 GroupRow.firstLabels(key).stream()
@@ -210,13 +232,18 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                 GroupsPage.VALUE_LENGTH_MAX);
     }
 
-    /** The host that the client has named, with the labels of its group. */
+    /**
+     * Formats where a run took place: the host name that the client reported, and the group's distinguishing labels.
+     */
     public static String where(String host, Optional<GroupingKey> group, List<Label> known) {
         String labels = group.map(key -> ownLabels(key, known)).orElse("");
         return host.isEmpty() || labels.isEmpty() ? host + labels : host + " (" + labels + ")";
     }
 
-    /** The labels that the details need not repeat. */
+    /**
+     * Returns the labels that the row already shows, so that its details can omit them: the {@code team} label, if the
+     * job has exactly one team.
+     */
     public List<Label> knownLabels() {
         return teams.size() == 1 ? List.of(new Label("team", teams.get(0))) : List.of();
     }
@@ -227,7 +254,10 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                 .collect(Collectors.joining(", "));
     }
 
-    /** A nightly job pauses for 24 h, even if that was a second less. */
+    /**
+     * Formats an interval rounded to the nearest display unit, so that a nightly job shows 24 h even if its interval is
+     * a second shorter.
+     */
     private static String rounded(long seconds) {
         long unit = seconds >= 2 * DAY ? DAY : seconds >= 2 * HOUR ? HOUR : seconds >= 2 * MINUTE ? MINUTE : 1;
         return DisplayFormat.span((seconds + unit / 2) / unit * unit);

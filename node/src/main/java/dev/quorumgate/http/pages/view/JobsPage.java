@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The first page: the jobs, by default with problems at the top.
+ * The view model of the job list, which is the web UI's home page. By default, jobs with problems come first.
  *
- * @param search as it was typed
- * @param state of the jobs that are listed; empty for all
- * @param counts number of jobs in each state
+ * @param search the search text as the user typed it
+ * @param state the job state to filter by, or empty to list all jobs
+ * @param counts the number of matching jobs in each state
  */
 public record JobsPage(
         String search,
@@ -53,12 +53,15 @@ public record JobsPage(
         return link(state, order);
     }
 
-    /** Returns the link to the jobs in another state; to all jobs without one. */
+    /** Returns the URL that lists the jobs in the given state, or all jobs if the state is empty. */
     public String filteredBy(Optional<Job.State> next) {
         return link(next, order);
     }
 
-    /** Returns the link in a column heading, which reverses the order if the list is sorted by that column. */
+    /**
+     * Returns the URL that sorts the list by a column, or reverses the order if the list is already sorted by that
+     * column.
+     */
     public String sortedBy(JobOrder.Sort sort) {
         return link(state, sort == order.sort() ? new JobOrder(sort, !order.isDescending()) : JobOrder.of(sort));
     }
@@ -70,7 +73,7 @@ public record JobsPage(
         return order.isDescending() ? "descending" : "ascending";
     }
 
-    /** The parameters that a new search keeps. */
+    /** Returns the filter and sort parameters that are preserved when the user submits a new search. */
     public Map<String, String> kept() {
         return parameters(state, order);
     }

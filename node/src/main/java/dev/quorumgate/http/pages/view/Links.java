@@ -9,17 +9,29 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Addresses of lists and graphs. Those of this node are relative, because it does not know the path under which a proxy exposes it. */
+/**
+ * Builds the URLs of web UI pages and Prometheus graphs. URLs of this node are relative, because the node does not know
+ * the path under which a proxy exposes it.
+ */
 public final class Links {
-    /** Each label of a page repeats the search, so a longer one is replaced instead. */
+    /**
+     * The maximum length of a search that a label link extends. A longer search is replaced instead, because every
+     * label link on the page would repeat it.
+     */
     private static final int KEPT_SEARCH_LENGTH_MAX = 120;
 
-    /** A longer name would make each row long, and proxies refuse such addresses. */
+    /**
+     * The maximum length of a job name in a link. Longer names would bloat the rows, and proxies reject very long URLs.
+     */
     private static final int JOB_LENGTH_MAX = 2000;
 
     private Links() {}
 
-    /** Returns an address with parameters: a name, a value, and so on. Those with an empty value are left out. */
+    /**
+     * Builds a URL with a query string.
+     *
+     * @param parameters alternating names and values; parameters with an empty value are omitted
+     */
     public static String to(String path, String... parameters) {
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         for (int i = 0; i < parameters.length; i += 2) {
@@ -30,7 +42,10 @@ public final class Links {
         return path + query;
     }
 
-    /** Returns a list with a label added to its search. A long value gets no link, which would make each row long. */
+    /**
+     * Returns the URL of a list page with a label added to its search, or null if the label value is so long that the
+     * link would bloat the row.
+     */
     public static @Nullable String narrowed(String list, String search, Label label) {
         if (label.value().length() > GroupsPage.VALUE_LENGTH_MAX) {
             return null;
@@ -46,9 +61,9 @@ public final class Links {
         return job.length() > JOB_LENGTH_MAX ? null : to("job", "name", job);
     }
 
-    /** Returns the graph of a metric of a group. Prometheus 2 and 3 both understand this address. */
+    /** Returns the URL of the Prometheus graph of a group's metric. The URL works in Prometheus 2 and 3. */
     public static String graph(String prometheus, String metric, boolean hasCount, List<Label> labels) {
-        // A native histogram has the name itself; other distributions have a series with their count.
+        // A native histogram uses the plain metric name; classic histograms and summaries have a _count series.
         String query = selector(metric, labels) + (hasCount ? " or " + selector(metric + "_count", labels) : "");
         return to(prometheus + "/graph", "g0.expr", query, "g0.tab", "0", "g0.range_input", "1w");
     }
@@ -61,7 +76,7 @@ public final class Links {
                 .collect(Collectors.joining(",", start, "}"));
     }
 
-    /** Returns the search for the groups of a job. */
+    /** Returns the search term that selects a job's groups. */
     public static String jobTerm(String job) {
         return SearchQuery.term(new Label(GroupingKey.JOB, job));
     }

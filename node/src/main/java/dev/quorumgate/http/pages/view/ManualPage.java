@@ -19,14 +19,20 @@ import org.commonmark.node.Node;
 import org.commonmark.parser.Parser;
 import org.commonmark.renderer.html.HtmlRenderer;
 
-/** A page of the documentation that is built into the program, as HTML. */
+/** A page of the bundled manual, rendered from Markdown to HTML. */
 public record ManualPage(String html) {
     public static final String FIRST = "docs/README.md";
 
-    /** A path in the repository. It cannot leave the directory of the pages. */
+    /**
+     * Matches the repository path of a Markdown file. The pattern prevents path traversal out of the resource
+     * directory.
+     */
     private static final Pattern NAME = Pattern.compile("([\\w-]+/){0,2}[\\w-]+\\.md");
 
-    /** Earlier releases had these pages at other paths, and alerts that operators have installed still link to them. */
+    /**
+     * Maps the documentation paths of earlier releases to the current paths, because installed alert rules still link
+     * to the old paths.
+     */
     private static final Map<String, String> MOVED = Map.of(
             "docker/OPERATING.md",
             "docs/operating.md",
@@ -45,7 +51,7 @@ public record ManualPage(String html) {
             .attributeProviderFactory(context -> ManualPage::adjust)
             .build();
 
-    /** Returns the page that has or had this path in the repository; empty if the program does not have it. */
+    /** Renders the page with the given current or former repository path. Returns empty if the page is not bundled. */
     public static Optional<ManualPage> of(String path) throws IOException {
         String name = currentName(path);
         Optional<URL> file = find(name);
@@ -62,7 +68,7 @@ public record ManualPage(String html) {
 
                 @Override
                 public void visit(Image image) {
-                    image.unlink(); // pictures are not built in
+                    image.unlink(); // images are not bundled
                 }
             });
             return Optional.of(new ManualPage(RENDERER.render(document)));
@@ -85,7 +91,10 @@ public record ManualPage(String html) {
                 : Optional.empty();
     }
 
-    /** Returns an empty text for a file that only the repository has. */
+    /**
+     * Converts a Markdown link target to a web UI URL. Returns an empty string if the target is a repository file that
+     * is not bundled.
+     */
     private static String destination(URI page, String link) {
         URI target = page.resolve(link);
         if (target.isAbsolute()) {
@@ -98,7 +107,7 @@ public record ManualPage(String html) {
     private static void adjust(Node node, String tag, Map<String, String> attributes) {
         attributes.remove("href", "");
         if (tag.equals("pre") || tag.equals("table")) {
-            attributes.put("tabindex", "0"); // they may scroll, also with the keyboard
+            attributes.put("tabindex", "0"); // allows scrolling with the keyboard
         }
     }
 }

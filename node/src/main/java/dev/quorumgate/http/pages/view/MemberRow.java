@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A member on the cluster page. */
+/** The view model of one member's row on the cluster page. */
 public final class MemberRow {
     private static final String NOTHING = "–";
 
@@ -21,7 +21,11 @@ public final class MemberRow {
     private final NodeId self;
     private final List<Member> members;
 
-    /** @param self the node that serves the page */
+    /**
+     * Creates the row from a member's status.
+     *
+     * @param self the ID of the node that serves the page
+     */
     MemberRow(StatusReply.Row row, NodeId self, List<Member> members) {
         this.members = members;
         this.row = row;
@@ -41,7 +45,9 @@ public final class MemberRow {
         return row.getReport().getRole() == Role.WAITING;
     }
 
-    /** A node that does not answer has no version. */
+    /**
+     * Returns true if the member responded to the status request. The report of an unreachable member has no version.
+     */
     private boolean hasAnswered() {
         return !row.getReport().getVersion().isEmpty();
     }
@@ -61,7 +67,7 @@ public final class MemberRow {
         return report.drained();
     }
 
-    /** The color of the health, as a class of the style sheet. */
+    /** Returns the CSS class that colors the member's health status. */
     public String mood() {
         if (isWaiting()) {
             return "warning";
@@ -105,7 +111,7 @@ public final class MemberRow {
         return hasAnswered() || isWaiting() ? count(row.getLagEntries()) : "unknown";
     }
 
-    /** The time since the leader last heard from the member. */
+    /** Formats the time since the leader last heard from the member, or returns a dash if it is unknown. */
     public String lastContact() {
         long millis = row.getLastContactMillis();
         if (millis < 0) {

@@ -1,18 +1,17 @@
 package dev.quorumgate.http.pages.view;
 
 /**
- * An important message at the top of a page.
+ * A warning or error banner at the top of a web UI page.
  *
- * @param title the problem, in a few words
- * @param text what it means here, and what to do
+ * @param title a short summary of the problem
+ * @param text the problem's consequences and remedy
  */
 public record Notice(Level level, String title, String text) {
-    /** The severity. */
+    /** The severity of a notice, in ascending order. */
     public enum Level {
         WARNING,
         ERROR;
 
-        /** The severity as a CSS class. */
         public String word() {
             return this == ERROR ? "error" : "warning";
         }

@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a page is made from.
+ * The data from which a web UI page is built.
  *
- * @param members the reports of the members
- * @param refused the refused pushes in these reports, the latest first
+ * @param members the cluster members' status reports
+ * @param refused the refused pushes that the members reported, newest first
  */
 public record PageData(
         StateView groups, ClusterView members, List<RefusedPush> refused, JobEvaluator judge, Instant now) {

@@ -10,16 +10,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frame that all pages share.
+ * The view model of the elements that all web UI pages share, such as navigation, cluster health and notices.
  *
- * @param tab the current page
- * @param node this node
- * @param role of this node
- * @param theme {@code light} or {@code dark} if the user has chosen one; {@code auto} for the preference of the browser
- * @param base address of this node for users, without a slash at the end
- * @param prometheus address of Prometheus, if it is configured
- * @param now time at which the page is rendered
- * @param isAuthenticated whether the user has sent credentials, which a copied command then needs too
+ * @param tab the active navigation tab
+ * @param node this node's name
+ * @param role this node's Raft role, formatted for display
+ * @param theme {@code light} or {@code dark} if the user chose a theme, or {@code auto} to follow the browser's
+ *     preference
+ * @param base this node's user-facing base URL, without a trailing slash
+ * @param prometheus the Prometheus URL, or empty if none is configured
+ * @param now the time at which the page is rendered
+ * @param isAuthenticated true if the request had credentials, in which case commands copied from the page need them too
  */
 public record PageLayout(
         Tab tab,
@@ -33,7 +34,7 @@ public record PageLayout(
         List<Notice> notices,
         Permissions user,
         boolean isAuthenticated) {
-    /** The pages. */
+    /** A tab of the navigation bar. */
     public enum Tab {
         JOBS("./", "Jobs"),
         GROUPS("groups", "Groups"),
@@ -52,7 +53,10 @@ public record PageLayout(
             this.title = title;
         }
 
-        /** Relative, because the node does not know the path under which a proxy exposes it. */
+        /**
+         * Returns the tab's URL. It is relative, because the node does not know the path under which a proxy exposes
+         * it.
+         */
         public String href() {
             return href;
         }
@@ -66,7 +70,7 @@ public record PageLayout(
         notices = List.copyOf(notices);
     }
 
-    /** The pages that the user may open. */
+    /** Returns the tabs that the user has permission to open. */
     public List<Tab> tabs() {
         return Stream.of(Tab.values())
                 .filter(each -> user.mayAll(Permission.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
@@ -85,7 +89,7 @@ public record PageLayout(
         return Long.toString(now.toEpochMilli());
     }
 
-    /** The severity of the worst notice, as a CSS class. */
+    /** Returns the CSS class of the most severe notice, or {@code fine} if there are no notices. */
     public String mood() {
         return notices.stream()
                 .map(Notice::level)
@@ -94,20 +98,23 @@ public record PageLayout(
                 .orElse("fine");
     }
 
-    /** The beginning of a curl command for this node. */
+    /**
+     * Returns the start of a curl command for this node, with a credentials file option if the user is authenticated.
+     */
     public String curl() {
         return isAuthenticated ? "curl -K /etc/quorumgate.curl" : "curl";
     }
 
     /**
-     * Returns a line of shell that sends the exit code of the command before it, and ends with that code even if the gateway is down.
+     * Builds a shell command that sends the previous command's exit code as a ping, and preserves that exit code even
+     * if the gateway is down.
      *
-     * @param path of the group; it may contain commands and variables of the shell
-     * @param query without the question mark; it may be empty
+     * @param path the group's URL path, which may contain shell variables and command substitutions
+     * @param query the query string without the question mark, or an empty string
      */
     public String pingLine(String path, String query) {
-        // The code is saved first, because in bash a command within the address would replace it.
-        // The subshell restores it without ending the script or the terminal.
+        // Save the exit code first, because in bash a command substitution in the URL would overwrite it. The subshell
+        // restores it without exiting the script or terminal.
         return "code=$?; " + curl() + " -fsS -m 10 --retry 2 -o /dev/null \"" + base.replaceAll("[$`\"\\\\]", "\\\\$0")
                 + "/ping" + path + "/$code" + (query.isEmpty() ? "" : "?" + query) + "\" || true; (exit $code)";
     }

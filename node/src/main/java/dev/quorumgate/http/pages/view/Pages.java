@@ -22,16 +22,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * Renders the pages as UTF-8. The templates escape all values for the place where they appear. Each page is small enough to
- * be built in memory.
+ * Renders web UI pages as UTF-8 HTML. The templates apply context-aware escaping to all values. Each page is small
+ * enough to be built in memory.
  */
 public final class Pages {
     private Pages() {}
 
     /**
-     * The list of jobs. An empty one shows example commands.
+     * Renders the job list, or example commands if there are no jobs.
      *
-     * @param telemetryPath of the scrape, with its leading slash
+     * @param telemetryPath the path of the scrape endpoint, with its leading slash
      */
     public static byte[] jobs(PageLayout frame, JobsPage page, String telemetryPath) {
         return rendered(out -> JtejobsGenerated.render(out, null, frame, page, telemetryPath));
@@ -41,17 +41,20 @@ public final class Pages {
         return rendered(out -> JtejobGenerated.render(out, null, frame, page));
     }
 
-    /** Says where a job may have gone. */
+    /** Renders the page for an unknown job, which explains what may have happened to the job. */
     public static byte[] noJob(PageLayout frame, String name) {
         return rendered(out -> JtenojobGenerated.render(out, null, frame, name));
     }
 
-    /** Like {@link #jobs}, for groups. */
+    /**
+     * Renders the group list, or example commands if there are no groups.
+     *
+     * @param telemetryPath the path of the scrape endpoint, with its leading slash
+     */
     public static byte[] groups(PageLayout frame, GroupsPage page, String telemetryPath) {
         return rendered(out -> JtegroupsGenerated.render(out, null, frame, page, telemetryPath));
     }
 
-    /** The details of one group. */
     public static byte[] group(PageLayout frame, PageData data, Group group, NameRules names) {
         GroupView opened = GroupView.of(data.groups(), group, data.judge(), names);
         return rendered(out -> JtegroupGenerated.render(out, null, frame, opened));
@@ -65,7 +68,7 @@ public final class Pages {
         return rendered(out -> JtetrashGenerated.render(out, null, frame, page));
     }
 
-    /** Takes the place of any list whose search or parameters are invalid. */
+    /** Renders the error page that replaces a list whose search or parameters are invalid. */
     public static byte[] invalid(PageLayout frame, String search, String error) {
         return rendered(out -> JteinvalidGenerated.render(out, null, frame, search, error));
     }
@@ -86,7 +89,7 @@ public final class Pages {
         return rendered(out -> JtestatusGenerated.render(out, null, frame, page));
     }
 
-    /** Explains why the page does not exist. */
+    /** Renders an error page that explains why the requested page does not exist. */
     public static byte[] failure(PageLayout frame, String title, String text) {
         return rendered(out -> JtefailureGenerated.render(out, null, frame, title, text));
     }

@@ -3,9 +3,9 @@ package dev.quorumgate.http.pages.view;
 import java.util.List;
 
 /**
- * The part of a list that a page shows.
+ * The range of rows on one page of a paginated list.
  *
- * @param offset number of rows before the page. If the list has become shorter than that, its last page is shown
+ * @param offset the number of rows before the page. An offset beyond the end of the list selects the last page
  */
 public record Paging(long offset, long total) {
     public static final int ROWS = 50;
@@ -22,7 +22,11 @@ public record Paging(long offset, long total) {
         return all.subList((int) offset, (int) end());
     }
 
-    /** Returns the address of the page that is a number of pages further. */
+    /**
+     * Returns the URL of another page of the list.
+     *
+     * @param pages the number of pages to move forward, or backward if negative
+     */
     public String link(String address, int pages) {
         return address + (address.contains("?") ? "&" : "?") + "offset=" + Math.max(0, offset + (long) pages * ROWS);
     }

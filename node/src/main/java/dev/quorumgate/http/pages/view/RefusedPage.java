@@ -7,10 +7,10 @@ import dev.quorumgate.metrics.model.Label;
 import java.util.List;
 
 /**
- * The pushes that the members have refused, the latest first.
+ * The view model of the "Refused pushes" page, which lists the pushes that any member rejected, newest first.
  *
- * @param search as it was typed
- * @param unreachable members whose pushes are missing
+ * @param search the search text as the user typed it
+ * @param unreachable the names of the unreachable members, whose refused pushes are missing from the list
  */
 public record RefusedPage(String search, List<RefusedPush> rows, Paging paging, List<String> unreachable) {
     public static RefusedPage of(String search, List<RefusedPush> found, long offset, List<String> unreachable) {
@@ -22,7 +22,7 @@ public record RefusedPage(String search, List<RefusedPush> rows, Paging paging, 
         return push.key().map(GroupRow::firstLabels).orElse(List.of());
     }
 
-    /** Stable while a client repeats its mistake. */
+    /** Returns a row ID that stays the same while a client repeats the same refused push. */
     public static String id(RefusedPush push) {
         return push.node() + "-" + push.status() + "-"
                 + Long.toHexString(push.key().map(GroupingKey::hash64).orElse(Hash64.of(push.request())));

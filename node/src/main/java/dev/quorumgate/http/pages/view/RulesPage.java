@@ -14,16 +14,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The rules, with the groups that they match.
+ * The view model of the rules page, which lists each rule with the number of groups that it matches.
  *
- * @param isComplete whether the user may scrape all groups. Otherwise the page has only the rules for its groups, because the others name jobs
+ * @param isComplete true if the user may scrape all groups. Otherwise only rules that match the user's groups are
+ *     listed, because other rules would reveal job names
  */
 public record RulesPage(List<Row> rows, boolean isComplete) {
     /**
-     * A rule.
+     * The table row of one rule.
      *
-     * @param number its position, from 1
-     * @param groups number of the groups that it matches
+     * @param number the rule's 1-based position in the rules document
+     * @param groups the number of groups that the rule matches
      */
     public record Row(int number, String selector, List<String> settings, int groups, List<Limit> limits) {
         public String search() {
@@ -31,7 +32,7 @@ public record RulesPage(List<Row> rows, boolean isComplete) {
         }
     }
 
-    /** A limit of a rule, and how much of it is used. */
+    /** A rule's group limit or series limit, with its current usage. */
     public record Limit(String unit, long used, long max) {
         public String percent() {
             return max == 0 ? "100" : BarChart.percent((double) Math.min(used, max), (double) max);

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One series.
+ * The view model of one series.
  *
- * @param labels beyond those of the group
- * @param number value of a counter, gauge or untyped metric; NaN for others
- * @param value the number as text, or a short description of a distribution
- * @param exact the number as the API shows it
- * @param distribution of a summary or histogram
+ * @param labels the series' labels, without the grouping labels
+ * @param number the value of a counter, gauge or untyped metric, or NaN for other types
+ * @param value the formatted value, or a short description of a summary or histogram
+ * @param exact the value as the API formats it, or an empty string for a summary or histogram
+ * @param distribution the details of a summary or histogram, or empty for other types and in previews
  */
 public record SeriesView(
         List<Label> labels, double number, String value, String exact, Optional<Distribution> distribution) {
@@ -33,7 +33,7 @@ public record SeriesView(
                                 : Distribution.ofHistogram(stored)));
     }
 
-    /** Returns a series without the table and the chart of its distribution. */
+    /** Builds a preview of a series, without the table and chart of a summary or histogram. */
     static SeriesView brief(MetricType type, List<Label> labels, MetricCursor metric) {
         return read(type, labels, metric, stored -> Optional.empty());
     }
@@ -57,7 +57,7 @@ public record SeriesView(
         return new SeriesView(labels, value, DisplayFormat.value(value), Numbers.format(value), Optional.empty());
     }
 
-    /** A hash of the labels, which distinguishes it from other series of its family. */
+    /** Returns a hash of the labels, which identifies the series within its family. */
     public String key() {
         long hash = labels.size();
         for (Label label : labels) {
@@ -66,7 +66,7 @@ public record SeriesView(
         return Long.toHexString(hash);
     }
 
-    /** The number of lines that it takes: one, and one for each quantile or bucket. */
+    /** Returns the number of table lines that the series occupies: one, plus one for each quantile or bucket. */
     int lines() {
         return 1 + distribution.map(it -> it.rows().size()).orElse(0);
     }

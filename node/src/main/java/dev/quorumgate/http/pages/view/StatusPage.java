@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What a node runs, its flags, and what it stores. */
+/** The view model of the status page: this node's build information, storage use, Raft status and flags. */
 public record StatusPage(
         List<Fact> build,
         Instant startedAt,
@@ -21,16 +21,16 @@ public record StatusPage(
         List<Fact> raft,
         SortedMap<String, String> flags,
         List<Link> links) {
-    /** A name and a value. */
+    /** A name-value row in a table of the status page. */
     public record Fact(String name, String value) {}
 
-    /** A link to another page; {@code href} is relative. */
+    /** A link to an HTTP endpoint of this node; {@code href} is relative. */
     public record Link(String href, String title, String text) {}
 
     /**
-     * The page.
+     * Builds the status page from this node's local data.
      *
-     * @param telemetryPath of the scrape, with its leading slash
+     * @param telemetryPath the path of the scrape endpoint, with its leading slash
      */
     public static StatusPage of(
             Map<String, String> build,
@@ -131,7 +131,10 @@ public record StatusPage(
         return all.dividedBy(count);
     }
 
-    /** Turns {@code buildDate} into {@code build date}. The keys are those of the Pushgateway. */
+    /**
+     * Converts one of the Pushgateway's build information keys to a display name, such as {@code buildDate} to
+     * {@code build date}.
+     */
     private static String describe(String key) {
         return key.equals("goVersion")
                 ? "Java"

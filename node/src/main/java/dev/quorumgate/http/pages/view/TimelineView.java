@@ -13,22 +13,27 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The last runs of a job or a check, the oldest one first. */
+/**
+ * The view model of a job's or check's recent runs, shown as a bar chart (the timeline) and as the runs table. The
+ * table combines the timeline with the stored run reports, because missed runs and successful pushes leave no report.
+ *
+ * @param runs the runs of the timeline, oldest first
+ */
 public record TimelineView(List<PastRun> runs) {
-    /** The height of a bar in the strip, in its own units. */
+    /** The maximum height of a bar, in SVG units. */
     private static final int BAR_MAX = 20;
 
     private static final int BAR_MIN = 5;
     private static final int BAR_WITHOUT_DURATION = 12;
 
-    /** As many as a job has reports. */
+    /** The maximum number of rows in the runs table, which equals a job's maximum number of run reports. */
     public static final int LOG_ROWS_MAX = 100;
 
     /**
-     * A row of the runs table: one report, or a series of missed runs.
+     * A row of the runs table: one run, or a streak of consecutive missed runs.
      *
-     * @param run the latest one of the series
-     * @param mayBeLonger whether the strip may lack some runs of the series
+     * @param run the run, or the latest run of the streak
+     * @param mayBeLonger true if the streak may include more runs than the timeline shows
      */
     public record LogRow(PastRun run, int count, Instant since, boolean mayBeLonger) {
         static LogRow of(PastRun run) {
@@ -36,14 +41,14 @@ public record TimelineView(List<PastRun> runs) {
         }
     }
 
-    /** A run in the strip. */
+    /** The bar that represents one run in the timeline. */
     public record Bar(String result, int x, int height, String title) {
         public int y() {
             return BAR_MAX - height;
         }
     }
 
-    /** Returns the reports and the runs that have left none, the latest one first. */
+    /** Builds the runs table from the stored run reports and the timeline's runs that have no report, newest first. */
     List<LogRow> log(List<PastRun> reports) {
         Stream<PastRun> reported = reports.stream().filter(report -> !isOverruled(report, reports));
         Stream<PastRun> unreported = runs.stream().filter(run -> hasNoReport(run, reports));
@@ -52,7 +57,7 @@ public record TimelineView(List<PastRun> runs) {
                         Stream.concat(reported, unreported).map(LogRow::of))
                 .sorted(Comparator.comparing((LogRow row) -> row.run.time()).reversed())
                 .collect(Collectors.toCollection(ArrayList::new));
-        // Successes are dropped first, because those of a large fleet would displace all its problems.
+        // Drop successes first, because in a large fleet they would crowd out all problems.
         for (int i = rows.size() - 1; i >= LOG_ROWS_MAX / 2 && rows.size() > LOG_ROWS_MAX; i--) {
             if (rows.get(i).run.result() == PastRun.Result.OK) {
                 rows.remove(i);
@@ -61,7 +66,10 @@ public record TimelineView(List<PastRun> runs) {
         return rows.stream().limit(LOG_ROWS_MAX).toList();
     }
 
-    /** A push with an old {@code last_success} has two reports: it was accepted, and its run has failed. */
+    /**
+     * Returns true if a success report has a failure report with the same group and time. A push with an outdated
+     * {@code last_success} produces both, because the push is accepted but its run failed.
+     */
     private static boolean isOverruled(PastRun report, List<PastRun> reports) {
         return report.result() == PastRun.Result.OK
                 && reports.stream()
@@ -70,7 +78,10 @@ public record TimelineView(List<PastRun> runs) {
                                 && other.group().equals(report.group()));
     }
 
-    /** A successful push leaves only its time. So does one with an old {@code last_success}, unless it is the latest. */
+    /**
+     * Returns true if a run took place but has no stored report. Only the time is stored for a successful push, and for
+     * a push with an outdated {@code last_success} unless it is the latest push.
+     */
     private static boolean hasNoReport(PastRun run, List<PastRun> reports) {
         long second = run.time().getEpochSecond();
         return switch (run.result()) {
@@ -101,7 +112,10 @@ public record TimelineView(List<PastRun> runs) {
         return series;
     }
 
-    /** A series may have begun before the strip, and a failed bar does not say which other checks were absent. */
+    /**
+     * Returns true if the streak of missed runs that starts at {@code first} may be longer than the timeline shows. The
+     * streak may predate the timeline, and a failed run in the timeline hides which other checks missed that run.
+     */
     private boolean mayBeLonger(PastRun first) {
         int position = runs.indexOf(first);
         return (position == 0 && runs.size() == RunHistory.KEPT)
@@ -111,7 +125,10 @@ public record TimelineView(List<PastRun> runs) {
                                 .anyMatch(run -> run.result() == PastRun.Result.FAILED));
     }
 
-    /** Only a run of the absent check ends its series. A successful bar is a run of all checks. */
+    /**
+     * Returns true if two missed runs belong to the same streak, which only a run of the affected check ends. A
+     * successful run in the timeline counts as a run of all checks.
+     */
     private boolean continues(PastRun earlier, PastRun missed, List<PastRun> reports) {
         Predicate<PastRun> isBetween =
                 run -> run.time().isAfter(earlier.time()) && run.time().isBefore(missed.time());
@@ -143,7 +160,7 @@ public record TimelineView(List<PastRun> runs) {
         return run.duration().map(Units::duration).orElse("");
     }
 
-    /** The runs, with the latest at the right end. The height of a bar is its duration. */
+    /** Builds one bar per run, with the latest run on the right. A bar's height represents the run's duration. */
     public List<Bar> bars() {
         double longest =
                 durations().stream().mapToDouble(Duration::toMillis).max().orElse(0);
@@ -165,7 +182,7 @@ public record TimelineView(List<PastRun> runs) {
         return bars;
     }
 
-    /** The strip in words. */
+    /** Summarizes the timeline as the number of runs with each result. */
     public String runsText() {
         return summaryOf(runs.stream().map(LogRow::of).toList());
     }
@@ -181,7 +198,10 @@ public record TimelineView(List<PastRun> runs) {
         return counts.isEmpty() ? "no runs" : counts;
     }
 
-    /** How long the last successful run took, and the earlier ones if that differs much; empty if no duration is known. */
+    /**
+     * Describes the duration of the last successful run, and the typical earlier duration if the two differ
+     * significantly. Returns an empty string if no duration is known.
+     */
     public String durationText() {
         List<Duration> known = runs.stream()
                 .filter(run -> run.result() == PastRun.Result.OK)

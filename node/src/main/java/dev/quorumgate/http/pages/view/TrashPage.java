@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The deletions that can be undone, the latest first.
+ * The view model of the trash page, which lists the deletions that can be undone, newest first.
  *
- * @param search as it was typed
- * @param groups number of groups on all pages
- * @param series number of series on all pages that were deleted from groups
+ * @param search the search text as the user typed it
+ * @param groups the number of matching deleted groups, across all pages
+ * @param series the number of matching individually deleted series, across all pages
  */
 public record TrashPage(
         String search,
@@ -32,10 +32,11 @@ public record TrashPage(
     private static final int NAMED_MAX = 2;
 
     /**
-     * A deletion, with the labels of its first groups.
+     * The table row of one deletion, with the labels of its first few groups.
      *
-     * @param metrics the first metrics from which series were deleted; empty if whole groups were deleted
-     * @param restorable number of groups or series that the user may restore
+     * @param metrics the first few metrics from which series were deleted, or an empty list if whole groups were
+     *     deleted
+     * @param restorable the number of groups or series that the user may restore
      */
     public record Row(
             long id,
@@ -97,7 +98,11 @@ public record TrashPage(
                 found.jumps());
     }
 
-    /** Returns the request that restores the groups or series found in a deletion; in all deletions for an empty id. */
+    /**
+     * Returns the API URL that restores the groups or series that match the search.
+     *
+     * @param id the ID of the deletion to restore from, or an empty string for all deletions
+     */
     public String restoring(String id) {
         return Links.to(
                 "api/v2/trash/restore",

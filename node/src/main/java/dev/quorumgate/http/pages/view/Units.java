@@ -8,12 +8,12 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Writes values as people say them, by the unit of their metric. */
+/** Converts sample values to human-readable sizes, durations and timestamps, based on the metric's unit or name. */
 public final class Units {
     private static final Pattern POINT_IN_TIME = Pattern.compile(
             ".*(time(stamp)?|_at|unixtime|_created)(_seconds)?|.*_last_(success|run|completion)(_seconds)?");
 
-    /** A range of seconds that are probably a recent point in time, not a duration. */
+    /** The lower bound of values, in seconds, that are probably recent Unix timestamps rather than durations. */
     private static final double TIME_MIN = 1e9;
 
     private static final double TIME_MAX = 4e9;
@@ -22,9 +22,10 @@ public final class Units {
     private Units() {}
 
     /**
-     * Returns a value with its unit; empty if the unit is unknown, or if the plain number is as good.
+     * Formats a value with its unit. Returns empty if the unit is unknown, or if the plain number is just as readable.
      *
-     * @param unit from the metadata; if it is empty, the end of the name decides
+     * @param unit the unit from the metric's metadata, or an empty string to infer it from the suffix of the metric
+     *     name
      */
     static Optional<String> text(String name, String unit, double value) {
         String suffix = unit.isEmpty() ? name.replaceFirst("_(total|sum)$", "").replaceFirst(".*[_.]", "") : unit;
@@ -41,7 +42,7 @@ public final class Units {
         return text.map(words -> (value < 0 ? "-" : "") + words);
     }
 
-    /** Returns the point in time that a value stands for, if the name of its metric says that it is one. */
+    /** Returns the value as an instant, or empty unless the metric name and the value suggest a Unix timestamp. */
     static Optional<Instant> time(String name, double value) {
         return value > TIME_MIN
                         && value < TIME_MAX
@@ -56,14 +57,19 @@ public final class Units {
                 : Optional.of(duration(Duration.ofNanos(Math.round(seconds * 1e9))));
     }
 
-    /** {@code 250 ms}, {@code 12.5 s}, {@code 6 min 52 s}, {@code 3 h 5 min}. */
+    /**
+     * Formats a duration in at most two units, such as {@code 250 ms}, {@code 12.5 s}, {@code 6 min 52 s} or
+     * {@code 3 h 5 min}.
+     */
     public static String duration(Duration time) {
+        if (time.toDays() > 0) {
+            return parts(time.toDays(), "d", time.toHoursPart(), "h");
+        }
+        if (time.toHours() > 0) {
+            return parts(time.toHours(), "h", time.toMinutesPart(), "min");
+        }
         if (time.toMinutes() > 0) {
-            return time.toDays() > 0
-                    ? parts(time.toDays(), "d", time.toHoursPart(), "h")
-                    : time.toHours() > 0
-                            ? parts(time.toHours(), "h", time.toMinutesPart(), "min")
-                            : parts(time.toMinutes(), "min", time.toSecondsPart(), "s");
+            return parts(time.toMinutes(), "min", time.toSecondsPart(), "s");
         }
         int digits = time.toSeconds() > 0 ? 9 : time.toMillis() > 0 ? 6 : 3;
         return BigDecimal.valueOf(time.toNanos(), digits)
