@@ -13,17 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Health checks for load balancers and orchestrators. */
+/** Serves the health, readiness and leader endpoints for load balancers and orchestrators. */
 final class HealthRoutes {
-    /** Load balancers do not wait for long. */
+    /** How long a check waits for a quorum. The timeout is short, because load balancers do not wait long. */
     private static final long TIMEOUT_MILLIS = 1000;
-    /** Load balancers must notice soon that a node is cut off. */
+    /** The maximum extra time allowed for slow reads. Load balancers must still detect a partitioned node quickly. */
     private static final long SLOWNESS_MILLIS_MAX = 2500;
 
     private static final Optional<String> NOT_CURRENT =
             Optional.of("no majority has confirmed within " + TIMEOUT_MILLIS + " ms that this node is up to date");
 
-    /** A read that a majority has confirmed. */
+    /** The start time and duration of a linearizable read that a quorum has confirmed. */
     private record Read(long begunNanos, long tookNanos) {}
 
     private volatile Optional<Read> latestRead = Optional.empty();
@@ -32,7 +32,11 @@ final class HealthRoutes {
     private final Supplier<CompletableFuture<Boolean>> confirmsLeadership;
     private final MembershipHeaders membership;
 
-    /** @param confirmsLeadership asks a majority whether this node leads */
+    /**
+     * Creates the routes.
+     *
+     * @param confirmsLeadership asks a quorum to confirm that this node is the leader
+     */
     HealthRoutes(
             Readiness readiness,
             StateReader reader,
@@ -45,15 +49,18 @@ final class HealthRoutes {
     }
 
     /**
-     * Responds with 200 while this node works, also if too few other members run. With {@code ?scope=process}, which is for
-     * liveness probes, only the process counts: a restart frees no disk and elects no leader.
+     * Responds with 200 while this node is healthy, even without a quorum. With {@code ?scope=process}, for liveness
+     * probes, only process failures count, because a restart neither frees disk space nor elects a leader.
      */
     void healthy(Context ctx) {
         boolean isOnlyTheProcess = "scope=process".equals(ctx.queryString());
         answer(ctx, isOnlyTheProcess ? readiness.brokenBecause() : readiness.unhealthyBecause());
     }
 
-    /** Responds with 200 if a majority has just confirmed the leader, and this node has caught up with it and is not about to stop. */
+    /**
+     * Responds with 200 if a quorum has just confirmed the leader, and this node has caught up and is not shutting
+     * down.
+     */
     void ready(Context ctx) {
         membership.identify(ctx);
         answerIfReady(ctx, this::notCurrentBecause);
@@ -89,8 +96,8 @@ final class HealthRoutes {
     }
 
     /**
-     * Whether the latest confirmed read is as recent as can be expected from a node whose reads take so long. On a slow link or disk, the
-     * node would otherwise be ready and not ready in turn.
+     * Returns whether the last confirmed read is as recent as this node's read latency allows. Without this allowance,
+     * readiness would flap on a slow link or disk.
      */
     private boolean isSlowAndCurrent() {
         return latestRead

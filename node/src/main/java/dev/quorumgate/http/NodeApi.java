@@ -60,11 +60,15 @@ import java.util.List;
 /**
  * The HTTP API of a node: every Javalin route, handler and exception mapper.
  *
- * <p>Paths here lack the route prefix, and each GET route also answers HEAD; see {@link NormalizedRequest}. A route names its {@link RouteGuard}s,
- * and the label under which it is {@link HandlerLabel}. If two routes match, the first one answers.
+ * <p>Paths here omit the route prefix, and each GET route also serves HEAD; see {@link NormalizedRequest}. Each route
+ * declares its {@link RouteGuard}s, and the {@link HandlerLabel} under which its requests are counted. If two routes
+ * match, the first one wins.
  */
 public final class NodeApi {
-    /** The routes of a group end in one of these. {@code GroupingKeyPath} reads the rest: any number of labels, whose bytes may be invalid. */
+    /**
+     * The path suffixes of the routes that address a group. {@code GroupingKeyPath} parses the remainder, which may
+     * have any number of labels, and invalid UTF-8.
+     */
     private static final List<String> GROUPING_KEYS = List.of("/job/*", "/job@base64/*");
 
     private final NodeServices node;
@@ -76,7 +80,11 @@ public final class NodeApi {
     private final RequestAuthenticator admission;
     private final MembershipHeaders membership;
 
-    /** @param webConfig is followed from the start of the server on */
+    /**
+     * Creates the API without starting a server.
+     *
+     * @param webConfig the web configuration file, which is watched for changes once the server has started
+     */
     public NodeApi(NodeServices node, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits) {
         this.node = node;
         this.web = web;
@@ -92,25 +100,25 @@ public final class NodeApi {
     }
 
     /**
-     * Begins to listen, on all addresses or on the socket that systemd passes.
+     * Starts the HTTP server, on all configured addresses or on the socket that systemd passes.
      *
-     * @throws IOException if it cannot; the message says what to do
+     * @throws IOException if the server cannot listen; the message suggests a remedy
      */
     public HttpServer serve() throws IOException {
         return HttpServer.start(this::register, web, webConfig, limits);
     }
 
     /**
-     * Begins to listen for OTLP over gRPC. Close it before the web server, whose check of passwords it shares.
+     * Starts the OTLP gRPC server. Close it before the HTTP server, whose password verifier it shares.
      *
-     * @throws IOException if it cannot
+     * @throws IOException if the server cannot listen
      */
     public OtlpGrpcServer serveOtlp(ListenAddress address, HttpServer http) throws IOException {
         return new OtlpGrpcServer(
                 address, new OtlpReceiver(node.pushes()), admission, membership, webConfig, web, limits, http);
     }
 
-    /** Serves the routes that store metrics to this process alone. */
+    /** Starts a server for the push routes that is reachable only from within this process. */
     public InProcessServer servePushesInProcess() throws GeneralSecurityException {
         return new InProcessServer(this::registerPushes, web, webConfig, limits);
     }
@@ -211,7 +219,7 @@ public final class NodeApi {
         routes.options("/api/v1/*", api::options, HandlerLabel.as("api/v1/options"));
     }
 
-    /** {@code openapi.json} describes these routes, and a test compares the two. */
+    /** Registers the {@code /api/v2} routes. A test checks that they match {@code openapi.json}. */
     private void apiV2(RoutesConfig routes) {
         MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads);
         GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.names());
@@ -253,7 +261,7 @@ public final class NodeApi {
         if (web.routePrefix().isEmpty()) {
             routes.get("/-/quit", quit::hint, HandlerLabel.as("quit"), ADMIN);
         } else {
-            // As in the Pushgateway, the hint does not move with the route prefix.
+            // As in the Pushgateway, the GET route ignores the route prefix.
             routes.get(NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::hint, HandlerLabel.as("quit"));
         }
     }
@@ -268,7 +276,7 @@ public final class NodeApi {
                 limits.scrapes(),
                 node.readMemory());
 
-        // An operator may choose the path of a page. Without the first slash, Javalin accepts it as a second route.
+        // A scrape path may equal a web UI path. Without the leading slash, Javalin accepts it as a separate route.
         for (String path : web.scrapePaths()) {
             routes.get(NormalizedRequest.routable(path).substring(1), scrape);
         }

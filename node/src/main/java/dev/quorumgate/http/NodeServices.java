@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The parts of a node that its HTTP routes use.
+ * The node components that the HTTP routes depend on.
  *
- * @param nodeName of this node, for responses
- * @param confirmsLeadership asks a majority whether this node leads
- * @param maxStaleness how long scrapes may show the last confirmed view
- * @param quit stops the node soon; may be called again
+ * @param nodeName this node's name, as shown in responses
+ * @param confirmsLeadership asks a quorum to confirm that this node is the leader
+ * @param maxStaleness how long scrapes may serve the last state that a quorum confirmed
+ * @param quit requests an asynchronous shutdown; may be called more than once
  */
 public record NodeServices(
         String nodeName,
@@ -33,7 +33,7 @@ public record NodeServices(
         Duration maxStaleness,
         ReadMemoryBudget readMemory,
         Runnable quit) {
-    /** The same node, with another destination for pushes and their metrics. */
+    /** Returns a copy with a different push service, state reader and metrics registry. */
     public NodeServices withPushes(PushService service, StateReader views, NodeMetrics counts) {
         return new NodeServices(
                 nodeName,

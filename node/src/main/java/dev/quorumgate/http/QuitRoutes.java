@@ -7,15 +7,20 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 
 /**
- * Stops the node by {@code /-/quit}.
+ * Serves {@code /-/quit}, which shuts the node down.
  *
- * <p>The texts and headers are those of Pushgateway 1.11. As there, the hint for a GET is outside of the route prefix.
+ * <p>The messages and headers match Pushgateway 1.11, which also serves the usage hint for GET outside the route
+ * prefix.
  */
 final class QuitRoutes {
     private final boolean enabled;
     private final Runnable quit;
 
-    /** @param quit stops the node soon; may be called again */
+    /**
+     * Creates the routes.
+     *
+     * @param quit requests an asynchronous shutdown; may be called more than once
+     */
     QuitRoutes(boolean enabled, Runnable quit) {
         this.enabled = enabled;
         this.quit = quit;
@@ -24,13 +29,16 @@ final class QuitRoutes {
     void stop(Context ctx) {
         if (enabled) {
             PlainResponse.text(ctx, 200, "Requesting termination... Goodbye!");
-            quit.run(); // which waits for this request, as for all others
+            quit.run(); // shutdown waits for in-flight requests, including this one
         } else {
             PlainResponse.text(ctx, 403, "Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
         }
     }
 
-    /** As in the Pushgateway, the hint has no {@code Allow} header. HEAD cannot show the hint, so it gets that header. */
+    /**
+     * Responds with 405. As in the Pushgateway, GET gets a usage hint and no {@code Allow} header. HEAD gets the header
+     * instead, because its response has no body.
+     */
     void hint(Context ctx) {
         if (Requests.isHead(ctx)) {
             boolean isOutsidePrefix = ctx.path().startsWith(NormalizedRequest.OUTSIDE_PREFIX);

@@ -11,22 +11,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Compares the users in an access section with those that can log in. The rules are replicated, but each member has its own web
- * configuration.
+ * Compares the users in the rules' access section with the users that can authenticate. They can differ, because the
+ * rules are replicated, but each member has its own web configuration.
  *
- * @param users those of the access section, including {@link Grant#EVERYONE}; empty without that section
+ * @param users the user names in the access section, including {@link Grant#EVERYONE}, or empty if there is no access
+ *     section
  */
 public record AccessUserCheck(List<String> users) {
     private static final int QUOTED_MAX = 10;
 
     /**
-     * A difference between the access section and the web configuration of some members.
+     * A mismatch between the rules' access section and the web configuration of some members.
      *
-     * @param locksOut whether the section names an unknown user while a real client has no entry. That is the result of a misspelled
-     *     name and of a missing web configuration. Either of the two alone can be intended
+     * @param locksOut true if the access section names an unknown user while a real client has no entry. This
+     *     combination results from a misspelled name or a missing web configuration; either condition alone can be
+     *     intentional
      */
     public record Problem(List<String> members, boolean locksOut, String what, String advice) {
-        /** The problem as one sentence. */
         public String sentence() {
             return "on " + String.join(", ", members) + ", " + what + "; " + advice;
         }
@@ -40,12 +41,12 @@ public record AccessUserCheck(List<String> users) {
         return new AccessUserCheck(rules.access().stream().map(Grant::user).toList());
     }
 
-    /** Returns the users that have to log in. */
+    /** Returns the users that must authenticate: all except {@link Grant#EVERYONE}. */
     public List<String> named() {
         return users.stream().filter(user -> !user.equals(Grant.EVERYONE)).toList();
     }
 
-    /** Returns at most one problem for all members that have the same logins. */
+    /** Returns the mismatches with the access section, at most one per distinct authentication configuration. */
     public List<Problem> problems(Map<String, AuthenticationConfig> byMember) {
         List<Problem> problems = new ArrayList<>();
         membersByLogins(byMember)
@@ -53,7 +54,10 @@ public record AccessUserCheck(List<String> users) {
         return problems;
     }
 
-    /** Returns whether a change to these users locks clients out. A lockout that the operator has confirmed before does not count. */
+    /**
+     * Returns whether replacing the users of {@code before} with these users locks clients out. Returns false if the
+     * users are unchanged, because the operator has already confirmed any lockout.
+     */
     public boolean locksOutAfter(AccessUserCheck before, Map<String, AuthenticationConfig> byMember) {
         return !equals(before) && problems(byMember).stream().anyMatch(Problem::locksOut);
     }
@@ -88,7 +92,7 @@ public record AccessUserCheck(List<String> users) {
                 "correct the access section, or add the users to basic_auth_users"));
     }
 
-    /** Returns the names of the members that have the same logins, in the order of the names. */
+    /** Groups the member names by authentication configuration, in name order. */
     public static Map<AuthenticationConfig, List<String>> membersByLogins(Map<String, AuthenticationConfig> byMember) {
         Map<AuthenticationConfig, List<String>> members = new LinkedHashMap<>();
         new TreeMap<>(byMember)
@@ -97,7 +101,7 @@ public record AccessUserCheck(List<String> users) {
         return members;
     }
 
-    /** Returns the first names in quotes, and the number of the others. */
+    /** Quotes and joins the names, abbreviating a long list with "and N more". */
     public static String quoted(List<String> names) {
         return names.stream().limit(QUOTED_MAX).map(name -> '"' + name + '"').collect(Collectors.joining(", "))
                 + (names.size() > QUOTED_MAX ? " and " + (names.size() - QUOTED_MAX) + " more" : "");

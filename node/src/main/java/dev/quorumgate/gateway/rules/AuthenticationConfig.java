@@ -4,9 +4,9 @@ import dev.quorumgate.proto.admin.DiagnoseReply;
 import java.util.List;
 
 /**
- * How the web configuration of a node identifies HTTP clients.
+ * The parts of a node's web configuration that determine how HTTP clients are identified.
  *
- * @param users those with a password, sorted
+ * @param users the basic auth user names, sorted
  */
 public record AuthenticationConfig(List<String> users, boolean asksForCertificates, boolean verifiesCertificates) {
     public AuthenticationConfig {
@@ -26,12 +26,12 @@ public record AuthenticationConfig(List<String> users, boolean asksForCertificat
                 .build();
     }
 
-    /** Whether clients have the names in their certificates. With passwords, certificates do not name the user. */
+    /** Returns whether user names come from client certificates, which is never the case when basic auth is enabled. */
     public boolean usesCertificateNames() {
         return users.isEmpty() && verifiesCertificates;
     }
 
-    /** Describes the clients, for a sentence such as "n1 has …". */
+    /** Describes the authentication method and users, as a phrase that completes a sentence such as "n1 has …". */
     public String describe() {
         if (!users.isEmpty()) {
             return "basic auth for " + AccessUserCheck.quoted(users)

@@ -24,16 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On the leader: proposes to merge totals that have an empty label with those that lack it. Prometheus would store only one of the two. Pushes
- * create no such totals, but earlier versions, imports, restores and a new rule for stored groups do. For one thread.
+ * A periodic leader task that merges each total that has an empty label value into the total without that label,
+ * because Prometheus would store only one of the two. Pushes never create such totals, but earlier versions, imports,
+ * restores and new rules for stored groups can. Not thread-safe.
  */
 public final class EmptyLabelMerger {
-    /** The number of calls from one search to the next while the rules stay the same: half a minute. */
+    /**
+     * The number of {@link #run} calls between searches while the rules are unchanged, which amounts to half a minute.
+     */
     private static final int CALLS_PER_SEARCH = 60;
 
     private static final int CALLS_PER_RETRY = 120 * CALLS_PER_SEARCH;
 
-    /** The next search goes on where this number of refused commands has ended one. */
+    /**
+     * The number of rejected merge commands after which a search stops bisecting. The next search continues the work.
+     */
     private static final int REFUSALS_PER_SEARCH = 100;
 
     private static final Logger logger = LoggerFactory.getLogger(EmptyLabelMerger.class);
@@ -42,14 +47,18 @@ public final class EmptyLabelMerger {
     private final Function<Command, CompletableFuture<Outcome>> append;
     private final BooleanSupplier leads;
 
-    /** The hashes of the series that could not be merged. They are tried again after an hour, or under other rules. */
+    /** The hashes of the series that could not be merged. They are retried after an hour, or when the rules change. */
     private final Set<Long> refused = new HashSet<>();
 
     private long searchedRules;
     private int calls;
     private int refusals;
 
-    /** @param append carries out a command with all its steps */
+    /**
+     * Creates the task.
+     *
+     * @param append executes a command to completion, even if it needs several log entries
+     */
     public EmptyLabelMerger(
             Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
         this.latest = latest;
@@ -57,7 +66,10 @@ public final class EmptyLabelMerger {
         this.leads = leads;
     }
 
-    /** Is to be called after each {@link Expirer#PAUSE_MILLIS}. It waits for its commands. */
+    /**
+     * Merges totals if a search is due, and blocks until the commands complete. Must be called every
+     * {@link Expirer#PAUSE_MILLIS} ms.
+     */
     public void run() {
         StateView view = latest.get();
         if (!view.rules().document().aggregates() || !leads.getAsBoolean()) {
@@ -97,7 +109,10 @@ public final class EmptyLabelMerger {
         }
     }
 
-    /** Halves a refused command until it has found the series at fault, so that they do not hold up the others. */
+    /**
+     * Merges the given series. Bisects a rejected command to isolate the offending series, so that they do not block
+     * the others.
+     */
     private void merge(GroupingKey key, MetricFamily family, long ofFamily, List<Long> ids) {
         Set<Long> wanted = Set.copyOf(ids);
         SeriesChangeBuilder chosen = new SeriesChangeBuilder(key);

@@ -21,7 +21,8 @@ final class ExpiredSeriesFinder {
                 SeriesTree tree = family.tree();
                 if (tree != null) {
                     due.add(tree.withTime(isDue).family(family.metadata()), metric -> true);
-                } else if (isDue.test(0) && !RunFamilies.has(family.name())) { // alerts need an old time of success
+                // Alerts need even an old success timestamp.
+                } else if (isDue.test(0) && !RunFamilies.has(family.name())) {
                     due.addAll(family.family());
                 }
             }

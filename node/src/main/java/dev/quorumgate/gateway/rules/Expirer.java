@@ -22,7 +22,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** On the leader: advances the {@link ExpiryClock}, and proposes the groups and series that are due. Without an expiry rule it writes nothing. For one thread. */
+/**
+ * A periodic leader task that advances the {@link ExpiryClock}, and expires the groups and series whose TTL has
+ * elapsed. Writes nothing to the Raft log unless a rule sets a TTL. Not thread-safe.
+ */
 public final class Expirer {
     public static final long PAUSE_MILLIS = 500;
 
@@ -35,11 +38,13 @@ public final class Expirer {
     private final BooleanSupplier leads;
     private final LongSupplier nanoTime;
 
-    /** The moment up to which time was counted; empty after an interruption. */
+    /** The monotonic time up to which the expiry clock has been advanced, or empty after expiry was interrupted. */
     private OptionalLong counted = OptionalLong.empty();
 
     /**
-     * @param append carries out a command with all its steps
+     * Creates the task.
+     *
+     * @param append executes a command to completion, even if it needs several log entries
      * @param nanoTime a monotonic clock
      */
     public Expirer(
@@ -53,7 +58,10 @@ public final class Expirer {
         this.nanoTime = nanoTime;
     }
 
-    /** Is to be called after each pause. It waits for its commands. */
+    /**
+     * Expires any groups and series that are due, and blocks until the commands complete. Must be called every
+     * {@link #PAUSE_MILLIS} ms.
+     */
     public void run() {
         StateView view = latest.get();
         Rules rules = view.rules().document();
@@ -88,7 +96,10 @@ public final class Expirer {
         }
     }
 
-    /** Each group needs a command of its own. Several at a time share their log entries. */
+    /**
+     * Expires series with one command per group. Several commands are kept in flight, so that they can share log
+     * entries.
+     */
     private void expireSeries(StateView view) {
         Deque<CompletableFuture<Outcome>> underWay = new ArrayDeque<>();
         view.byKey().forEachEntry((key, group) -> {

@@ -21,14 +21,20 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** On the leader: proposes to recount the gauge sums that have an outdated part. For one thread. */
+/**
+ * A periodic leader task that recomputes summed OTLP gauges that include an outdated contribution from an inactive
+ * process. Not thread-safe.
+ */
 public record GaugeSumRecounter(
         Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
     public static final long PAUSE_MILLIS = 10_000;
 
     private static final Logger logger = LoggerFactory.getLogger(GaugeSumRecounter.class);
 
-    /** Is to be called after each pause. It waits for its commands. */
+    /**
+     * Recomputes the outdated gauge sums, and blocks until the commands complete. Must be called every
+     * {@link #PAUSE_MILLIS} ms.
+     */
     public void run(Instant now) {
         StateView view = latest.get();
         if (view.format() < LogFormat.CHECKS || !view.rules().document().sumsGauges() || !leads.getAsBoolean()) {

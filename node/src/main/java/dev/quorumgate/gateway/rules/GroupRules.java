@@ -13,17 +13,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the rules mean for one group.
+ * The rules in effect for one group, and the resulting expiry time.
  *
- * @param applied the rules that decide a setting or have a limit, in their order
- * @param expiry when the group loses its metrics, or its push time if it has expired already, unless it is pushed again
+ * @param applied the matching rules that determine a setting or have a limit, in document order
+ * @param expiry when the group loses its metrics (or its push time, if it has already expired), unless it is pushed
+ *     again
  */
 public record GroupRules(List<Applied> applied, Optional<Instant> expiry, boolean isSum) {
     /**
-     * A rule that applies.
+     * A rule that is in effect for a group.
      *
-     * @param number its position, from 1
-     * @param settings those that no earlier rule overrides, as {@code key: value}
+     * @param number the rule's position in the document, starting at 1
+     * @param settings the settings that no earlier rule overrides, formatted as {@code key: value}
      */
     public record Applied(int number, String selector, List<String> settings) {
         @Override
@@ -44,7 +45,7 @@ public record GroupRules(List<Applied> applied, Optional<Instant> expiry, boolea
                 applied.add(new Applied(i + 1, rule.selector().toString(), settings));
             }
         }
-        // The leader advances the clock of expiry every few seconds, so the last entry is recent.
+        // The leader advances the expiry clock every few seconds, so the last log entry is recent.
         Instant last = Instant.ofEpochSecond(0, view.position().timeNanos()).truncatedTo(ChronoUnit.SECONDS);
         return new GroupRules(
                 applied,

@@ -22,11 +22,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Finds settings of a valid document that have no effect, or not the one that they seem to have. */
+/** Finds settings in a valid rules document that have no effect, or not the effect that they appear to have. */
 public final class IneffectiveSettings {
     private static final Pattern REGULAR_EXPRESSION = Pattern.compile("[|?+(\\[{^$,\\s]|\\.\\*");
 
-    /** All conditions together read this much of the stored series. */
+    /** The maximum bytes of stored series to scan, for all {@code failed_when} conditions combined. */
     private static final long SERIES_BYTES_MAX = 16 << 20;
 
     private final StateView view;
@@ -41,7 +41,7 @@ public final class IneffectiveSettings {
         this.bytesEachCondition = SERIES_BYTES_MAX / Math.max(1, conditions);
     }
 
-    /** Returns a sentence for each. The view has the types of the stored metrics. */
+    /** Returns a warning for each ineffective setting. The state view supplies the types of the stored metrics. */
     public static List<String> of(Rules next, StateView view) {
         IneffectiveSettings idle = new IneffectiveSettings(next, view);
         for (int i = 0; i < next.list().size(); i++) {
@@ -95,7 +95,10 @@ public final class IneffectiveSettings {
         });
     }
 
-    /** The right to push is checked with the labels that the client sends. */
+    /**
+     * Warns if a rule drops or ignores a label that restricts a user's access. The push permission is checked against
+     * the labels that the client sends, before any are dropped.
+     */
     private void checkAccess(Rule rule, List<Grant> access, int number) {
         Set<String> dropped = rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
         for (Grant grant : access) {
@@ -130,7 +133,10 @@ public final class IneffectiveSettings {
                         .forEach(finding -> warnings.add(subject + finding)));
     }
 
-    /** A mistake in the name would leave a failing job green. Returns the metric if it can be compared. */
+    /**
+     * Returns the stored metric if it has a single value to compare, and otherwise adds a warning. A misspelled metric
+     * name would make a failing job appear healthy.
+     */
     private Optional<FamilyIndexEntry> checkMetric(String metric, String subject) {
         FamilyIndexEntry stored = view.byName().get(metric);
         if (ReservedFamilies.isSetByGateway(metric)) {

@@ -12,13 +12,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Reads what a job says about itself in the parameters of a ping. Other parameters have no effect, because tools send their own. */
+/**
+ * Parses the job settings, such as the schedule, in a ping's query parameters. Unknown parameters are ignored, because
+ * client tools add their own.
+ */
 public final class JobSettingsParser {
     private static final String NONE = "none";
     private static final int SCHEDULE_LENGTH_MAX = 300;
     private static final int RUN_LABELS_MAX = 10;
 
-    /** Names that users of other tools write, and ours for them. */
+    /** Parameter names that users know from other tools, each with the correct name to suggest. */
     private static final List<Map.Entry<String, String>> LOOK_ALIKES = List.of(
             Map.entry("tz", "timezone"),
             Map.entry("time_zone", "timezone"),
@@ -38,9 +41,9 @@ public final class JobSettingsParser {
     }
 
     /**
-     * Reads the settings.
+     * Parses the job settings in a ping's query parameters.
      *
-     * @throws IllegalArgumentException with a sentence about the first mistake
+     * @throws IllegalArgumentException if a setting is invalid; the message describes the first error
      */
     public static JobSettings parse(Map<String, List<String>> parameters) {
         for (Map.Entry<String, String> each : LOOK_ALIKES) {

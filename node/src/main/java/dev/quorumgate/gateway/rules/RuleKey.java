@@ -18,7 +18,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The settings of a rule, by their keys in the document. Each comes from the first matching rule that has it, except the limits, which all apply. */
+/**
+ * The settings that a rule can define in the rules document. A group takes each setting from the first matching rule
+ * that defines it. Limits are not listed here, because the limits of all matching rules apply.
+ */
 public enum RuleKey {
     EXPIRY(Rule::expiry),
     SERIES_EXPIRY(Rule::seriesExpiry),
@@ -35,7 +38,7 @@ public enum RuleKey {
     LABELS(Rule::labels),
     RUN_LABELS(Rule::runLabels);
 
-    @SuppressWarnings("ImmutableEnumChecker") // an accessor has no state
+    @SuppressWarnings("ImmutableEnumChecker") // the accessor is stateless
     private final Function<Rule, Optional<?>> setting;
 
     RuleKey(Function<Rule, Optional<?>> setting) {
@@ -46,7 +49,7 @@ public enum RuleKey {
         return setting.apply(rule).isPresent();
     }
 
-    /** Returns the settings of a rule as {@code key: value}. */
+    /** Formats a rule's limits and the settings that pass the filter, as {@code key: value} lines. */
     public static List<String> describe(Rule rule, Predicate<RuleKey> isWanted) {
         List<String> lines = new ArrayList<>();
         Stream.of(values())
@@ -61,7 +64,7 @@ public enum RuleKey {
         return lines;
     }
 
-    /** Returns the settings of a job in the same form. */
+    /** Formats the settings that a job sent with its pings, as {@code key: value} lines. */
     public static List<String> describe(JobSettings settings) {
         List<String> lines = new ArrayList<>(
                 settings.timing().map(timing -> describe(timing)).orElse(List.of()));
@@ -72,7 +75,10 @@ public enum RuleKey {
         return lines;
     }
 
-    /** Returns the key as a rule that has this setting writes it. */
+    /**
+     * Returns the YAML key under which the rule defines this setting, such as {@code schedule} or
+     * {@code expected_every}.
+     */
     String nameIn(Rule rule) {
         return describe(rule).get(0).split(":", 2)[0];
     }

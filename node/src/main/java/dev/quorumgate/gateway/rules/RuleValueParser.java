@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads single values of the rules. An invalid value is reported at its place, and gives an empty result. */
+/**
+ * Parses scalar values of the rules document. An invalid value yields an empty result, and methods that take a YAML
+ * value also report an error at its source position.
+ */
 final class RuleValueParser {
     private static final Duration DURATION_MAX = Duration.ofDays(3650);
     static final String FAILURES = "a number from 1 to 10";
@@ -50,7 +53,10 @@ final class RuleValueParser {
         }
     }
 
-    /** Returns zero for {@code never}. A written zero is refused, because it could also mean "at once". */
+    /**
+     * Parses a positive duration, or {@code never} as zero. A literal zero is rejected, because it could also mean
+     * "immediately".
+     */
     static Optional<Duration> durationOrNever(YamlMapping.Text text) {
         return text.parsed(
                 value -> value.equals("never")
@@ -84,7 +90,10 @@ final class RuleValueParser {
         }
     }
 
-    /** Offsets are refused, because they are wrong for half of the year in most places that have one. */
+    /**
+     * Parses a time zone name. UTC offsets are rejected, because daylight saving time makes them wrong for half of the
+     * year in many places.
+     */
     static Optional<String> zone(YamlMapping.Text text) {
         return text.parsed(RuleValueParser::zoneNamed, ZONES);
     }
@@ -143,7 +152,7 @@ final class RuleValueParser {
                 String.join(" ", parts.group(1) + parts.group(2), parts.group(3), parts.group(4)));
     }
 
-    /** Returns the label for an attribute. Its own name is accepted too. */
+    /** Parses an OTLP resource attribute name or the corresponding label name, and returns the label name. */
     static Optional<String> resourceLabel(YamlMapping.Text text) {
         return text.parsed(
                 value -> Optional.of(value)
@@ -153,7 +162,10 @@ final class RuleValueParser {
                 "one resource attribute other than job, such as deployment.environment.name; write several as a list");
     }
 
-    /** A list in one text and a pattern are refused, because they would be taken for a name that never occurs. */
+    /**
+     * Parses a label name in {@code drop_labels}. Comma-separated lists and patterns are rejected, because they would
+     * be treated as one name that never matches.
+     */
     static Optional<String> droppedLabel(YamlMapping.Text text) {
         return text.parsed(
                 value -> Optional.of(value)

@@ -13,13 +13,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Finds parts of a valid document that are probably mistakes. */
+/** Finds likely errors in a valid rules document, such as unknown users and shadowed rules. */
 public final class RuleWarnings {
     private static final Pattern WILDCARD = Pattern.compile("(^|[-_])\\*");
 
     private RuleWarnings() {}
 
-    /** Returns a sentence for each. {@code logins} has the members by their names. */
+    /**
+     * Returns a warning for each likely error in the new rules.
+     *
+     * @param logins each member's authentication configuration, by member name
+     */
     public static List<String> of(Rules before, Rules next, Map<String, AuthenticationConfig> logins) {
         List<String> warnings = new ArrayList<>();
         if (next.access().isEmpty() && !before.access().isEmpty()) {
@@ -65,7 +69,7 @@ public final class RuleWarnings {
         }
     }
 
-    /** Returns whether a matcher is true for all groups of a selector, as far as that is easy to see. */
+    /** Returns whether the matcher accepts every group that the selector matches. Detects only simple cases. */
     private static boolean follows(LabelMatcher matcher, GroupSelector selector) {
         boolean isAnyJob =
                 matcher.name().equals(GroupingKey.JOB) && matcher.toString().matches("job(!=\"\"|=~\"\\.[*+]\")");

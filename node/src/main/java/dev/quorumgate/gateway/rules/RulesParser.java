@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Reads the YAML form of the rules, which {@code docs/rules.md} describes. */
+/** Parses and validates the YAML rules document, which {@code docs/rules.md} describes. */
 public final class RulesParser {
     private static final int BYTES_MAX = 64 << 10;
     private static final int ENTRIES_MAX = 200;
@@ -85,7 +85,10 @@ public final class RulesParser {
             LABELS,
             RUN_LABELS);
 
-    /** Alerts on old pushes need time to fire and to be seen. */
+    /**
+     * The lower bound for the default {@code keep_push_time}. Alerts on stale pushes need time to fire and to be
+     * noticed.
+     */
     static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
 
     private RulesParser() {}
@@ -108,7 +111,10 @@ public final class RulesParser {
                 () -> new InvalidRulesException("1:1: the file is empty; to remove all rules, write 'rules: []'"));
     }
 
-    /** Reads no other keys, so it also works for a document that a newer version has accepted. */
+    /**
+     * Returns whether a rules document has an access section. Ignores all other keys, so it also works for a document
+     * that a newer version has accepted.
+     */
     public static boolean hasAccessSection(String text) {
         return YamlFile.root(text, SourcePosition.UNNAMED, RULES, new ValidationErrors<>())
                 .filter(root -> root.hasList(ACCESS))

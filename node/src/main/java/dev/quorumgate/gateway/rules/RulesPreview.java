@@ -29,30 +29,30 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The effects that a rules document would have now.
+ * The effects that a rules document would have on the stored groups if it were applied now.
  *
- * @param rules in their order
- * @param affected the groups on which the document has each effect, in the order of their keys
+ * @param rules the group and series counts of each rule, in document order
+ * @param affected the sorted keys of the affected groups, by effect
  */
 public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> affected) {
-    /** An effect on a stored group. */
+    /** An effect that new rules would have on a stored group. */
     public enum Effect {
         EXPIRES,
-        /** It has expired before, and now loses its push time. */
+        /** The group has already expired, and would now also lose its push time. */
         LOSES_PUSH_TIME,
-        /** Some of its series were not pushed for their time. */
+        /** Some of the group's series would expire, because they were not pushed within their TTL. */
         LOSES_SERIES,
-        /** No user may push to it. */
+        /** No user would be allowed to push to the group. */
         DENIED,
-        /** One of its rules has reached a limit, so new groups or series are refused. */
+        /** A rule that matches the group is at its limit, so new groups or series would be rejected. */
         AT_LIMIT,
-        /** Its pushes replaced each other so far. */
+        /** Pushes to the group would be aggregated instead of replacing the stored values. */
         STARTS_ADDING,
-        /** The next push replaces some or all of its totals. */
+        /** The next push would overwrite some or all of the group's totals. */
         STOPS_ADDING
     }
 
-    /** The groups that a rule matches, without expired ones. */
+    /** The number of groups and series that a rule matches, excluding expired groups. */
     public record Match(Rule rule, long groups, long series) {
         boolean isAtLimit() {
             return groups >= rule.limits().groups() || series >= rule.limits().series();
@@ -60,9 +60,10 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
     }
 
     /**
-     * Tries a document. The view does not change.
+     * Evaluates a rules document against the stored groups, without changing any state.
      *
-     * @throws SelectorTooExpensiveException if its patterns take too long for the stored groups
+     * @throws SelectorTooExpensiveException if matching the document's patterns against the stored groups takes too
+     *     long
      */
     public static RulesPreview of(StateView view, Rules next, Instant now) throws SelectorTooExpensiveException {
         List<Match> matches = new ArrayList<>();
@@ -117,7 +118,7 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
     private static Set<GroupingKey> pushable(StateView view, Rules rules) throws SelectorTooExpensiveException {
         Set<GroupingKey> keys = new HashSet<>();
         for (Grant grant : rules.access()) {
-            List<Group> groups = matching(view, grant.selector()); // for each grant, to refuse slow patterns
+            List<Group> groups = matching(view, grant.selector()); // for every grant, to reject slow patterns
             if (grant.gives(Permission.PUSH)) {
                 groups.forEach(group -> keys.add(group.key()));
             }

@@ -20,16 +20,25 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Finds rules whose schedule any of several lasting checks can meet, so that a silent one does not raise the rule's alert. */
+/**
+ * Finds rules whose schedule is shared by several recurring checks. A run of any of these checks satisfies the
+ * schedule, so a check that stops running does not trigger the rule's alert.
+ */
 public final class SharedScheduleCheck {
-    /** Fewer may be the stages or retries of one run. */
+    /**
+     * The number of finished pings from which a group counts as recurring. Fewer may be the stages or retries of a
+     * single run.
+     */
     private static final int PINGS_MIN = 4;
 
     private record Sharing(int position, String job) {}
 
     private SharedScheduleCheck() {}
 
-    /** Returns a sentence for each such rule. A rule that sets {@code each_group: false} has chosen this. */
+    /**
+     * Returns a warning for each rule whose schedule several checks share. Skips groups with an explicit
+     * {@code each_group} or {@code run_labels} setting, because any sharing is then intentional.
+     */
     public static List<String> of(Rules next, StateView view) {
         List<Optional<Duration>> intervals = next.list().stream()
                 .map(rule -> rule.timing().flatMap(Schedule::of).map(Schedule::interval))
@@ -66,7 +75,12 @@ public final class SharedScheduleCheck {
                 && rules.first(key, Rule::runLabels, SelectorMatcher.DIRECT).isEmpty();
     }
 
-    /** @param addresses those with a star that earlier groups have had */
+    /**
+     * Returns whether the group belongs to a check that has run repeatedly, and has not set {@code run_labels} in a
+     * ping.
+     *
+     * @param addresses the wildcard check keys of the groups visited so far; updated by this method
+     */
     private static boolean isLasting(Group group, Duration interval, Set<GroupingKey> addresses) {
         GroupingKey address = KeyPatterns.address(group.key());
         boolean hasRepeated = group.runs().pings().ended().size() >= PINGS_MIN

@@ -21,9 +21,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Looks for the labels that a setting names. Each one that is missing gets the end of a sentence, with the labels that may be meant. */
+/**
+ * Finds labels that a rule setting names but the stored data lacks. Each finding is the tail of a warning message, and
+ * suggests similar label names.
+ */
 final class UnknownLabels {
-    /** {@code run_labels} knows the host of an OTLP process under this name, although that is no grouping label. */
+    /**
+     * The name by which {@code run_labels} refers to the host of an OTLP process, although the host is not a grouping
+     * label.
+     */
     private static final String HOST = JobSettings.HOST;
 
     private static final int COMPARED_MAX = 50;
@@ -37,7 +43,10 @@ final class UnknownLabels {
         this.missing = new TreeSet<>(wanted);
     }
 
-    /** Reads the series of a metric until it has found the labels of all matchers, or has read this many bytes. */
+    /**
+     * Reports the selector's labels that no series of the metric has. Stops scanning once all labels are found, or
+     * after {@code bytesMax} bytes.
+     */
     static List<String> inSeries(GroupSelector wanted, FamilyIndexEntry metric, StateView view, long bytesMax) {
         UnknownLabels search = new UnknownLabels(
                 wanted.matchers().stream().map(LabelMatcher::name).toList());
@@ -60,7 +69,10 @@ final class UnknownLabels {
         return search.report("no series of that metric has so far");
     }
 
-    /** Finds nothing while no group matches, because a rule may come before its job. */
+    /**
+     * Reports the label names that no matching group has. Reports nothing if no group matches, because a rule may be
+     * added before its job first pushes.
+     */
     static List<String> inGroups(List<String> wanted, GroupSelector selector, StateView view) {
         List<Group> groups = new ArrayList<>();
         try {
@@ -68,7 +80,7 @@ final class UnknownLabels {
             groups.addAll(selection.from(view.byKey()));
             groups.addAll(selection.from(view.history().gone().byKey()));
         } catch (SelectorTooExpensiveException e) {
-            return List.of(); // a warning is not worth more time
+            return List.of(); // not worth more time for a warning
         }
         UnknownLabels search = new UnknownLabels(wanted);
         for (int i = 0; i < groups.size() && !search.missing.isEmpty(); i++) {
@@ -93,7 +105,10 @@ final class UnknownLabels {
                 .toList();
     }
 
-    /** Libraries put a prefix before a label, as in spring_batch_job_status. */
+    /**
+     * Suggests existing labels for a missing label. Substring matches count, because libraries add prefixes, as in
+     * {@code spring_batch_job_status}.
+     */
     private String adviceFor(String name) {
         List<String> similar = seen.stream()
                 .filter(known -> known.contains(name)

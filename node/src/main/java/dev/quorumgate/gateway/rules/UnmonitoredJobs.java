@@ -15,13 +15,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Names the jobs that new rules no longer watch, as when one team applies a file without the rules of another. */
+/**
+ * Finds the jobs that would lose monitoring settings under new rules, as when one team applies a file that lacks
+ * another team's rules.
+ */
 public final class UnmonitoredJobs {
     private static final int NAMED_MAX = 20;
 
     private UnmonitoredJobs() {}
 
-    /** Returns a sentence for each kind of loss. */
+    /** Returns a warning for each monitoring setting that would be lost, listing the affected jobs. */
     public static List<String> of(Rules next, StateView view) {
         Rules before = view.rules().document();
         List<GroupingKey> keys = new ArrayList<>();

@@ -1,6 +1,6 @@
 /**
- * Reads the rules document, previews its effects, and proposes the expiry of groups.
- * {@link dev.quorumgate.gateway.rules.RulesParser} knows each key of the document. The {@code state} package enforces the
+ * Parses the rules document, previews its effects, and proposes the expiry of groups.
+ * {@link dev.quorumgate.gateway.rules.RulesParser} defines the document's keys. The {@code state} package enforces the
  * rules.
  */
 @NullMarked

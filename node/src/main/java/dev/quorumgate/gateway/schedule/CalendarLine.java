@@ -6,22 +6,25 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * The local times of one line of a schedule. Each field has a bit for each of its values.
+ * The local times that one crontab line or systemd {@code OnCalendar} expression matches. Each numeric field is a bit
+ * mask, in which bit n is set if the value n matches.
  *
- * @param lastDays counted from the end of the month, whose last day is 1
- * @param weekdays from 1 for Monday
- * @param isEitherDay whether the day of the month or that of the week is enough
+ * @param lastDays the days counted from the end of the month, where 1 is the last day
+ * @param weekdays the days of the week, where 1 is Monday
+ * @param isEitherDay true if a date needs to match only the day of the month or the day of the week, rather than both
  */
 record CalendarLine(
         long minutes, long hours, long days, long lastDays, long months, long weekdays, boolean isEitherDay) {
-    /** The 29th of February falls on each day of the week within this time. */
+    /**
+     * How far ahead to search for a matching date. February 29 falls on every day of the week within this many years.
+     */
     private static final int YEARS_SEARCHED = 41;
 
     boolean occurs() {
         return firstDayFrom(LocalDate.EPOCH).isPresent();
     }
 
-    /** Returns the first time after this one. */
+    /** Returns the first matching time strictly after the given time. */
     LocalDateTime next(LocalDateTime after) {
         LocalDateTime from = after.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
         for (int hour = from.getHour(); hour < 24 && runsOn(from.toLocalDate()); hour++) {

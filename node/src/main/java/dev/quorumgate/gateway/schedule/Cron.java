@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The lines of a schedule, each from a crontab or a systemd timer. It knows local times only. Immutable. */
+/**
+ * A calendar schedule of one or more lines, each in crontab or systemd timer syntax. Works in local time, without a
+ * time zone. Immutable.
+ */
 public final class Cron {
     private static final int LINES_MAX = 20;
 
@@ -19,12 +22,12 @@ public final class Cron {
     }
 
     /**
-     * Parses lines that end with a line feed or a semicolon.
+     * Parses schedule lines that are separated by newlines or semicolons.
      *
-     * @throws IllegalArgumentException if one is invalid or never occurs; the message is for its author
+     * @throws IllegalArgumentException if a line is invalid or matches no date; the message is user-facing
      */
     public static Cron parse(String text) {
-        // The five fields of one line may be spread over several.
+        // The five fields of a single crontab entry may be wrapped over several lines.
         boolean isOneLine = !text.contains(":") && text.strip().split("(?U)\\s+", -1).length == 5;
         List<String> lines = Stream.of(text.split(isOneLine ? ";" : "[;\\n]", -1))
                 .map(line -> line.replaceAll("(?U)\\s+", " ").strip())
@@ -45,7 +48,7 @@ public final class Cron {
         return line;
     }
 
-    /** Returns the first time after this one. */
+    /** Returns the first time strictly after the given time that matches any line of the schedule. */
     LocalDateTime next(LocalDateTime after) {
         return lines.stream()
                 .map(line -> line.next(after))

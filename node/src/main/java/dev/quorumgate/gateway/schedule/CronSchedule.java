@@ -11,18 +11,21 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A cron expression in a time zone. Schedulers disagree about a change of the clocks. So no run is demanded at a time that does not exist, and
- * at a time that occurs twice, either run counts. See {@code docs/schedules.md}.
+ * A cron expression in a time zone. Schedulers handle daylight saving time transitions differently, so no run is
+ * expected at a skipped local time, and a run at either occurrence of a repeated local time counts. See
+ * {@code docs/schedules.md}.
  */
 public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
     public static final Duration DEFAULT_GRACE = Duration.ofHours(1);
 
-    /** A host with a fast clock runs this much too early. */
+    /** How early a run may be and still count for the upcoming scheduled time, to allow for hosts with fast clocks. */
     private static final long EARLY_SECONDS = 60;
 
     private static final int GAPS_COMPARED = 8;
 
-    /** An expression that only matches a skipped hour, year after year, must not keep a thread busy. */
+    /**
+     * Bounds the search for an expression that, year after year, matches only the hour that daylight saving time skips.
+     */
     private static final int SKIPPED_MAX = 500;
 
     @Override
@@ -36,7 +39,7 @@ public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
         return 4 * ahead <= following.expected() - next.expected() ? following : next;
     }
 
-    /** Returns the first time after this one, in Unix seconds. */
+    /** Returns the due time of the first scheduled run after {@code time}, which is in Unix seconds. */
     public DueTime next(long time) {
         LocalDateTime local = LocalDateTime.ofInstant(Instant.ofEpochSecond(time), zone);
         for (int skipped = 0; ; skipped++) {

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads five fields as Debian's cron does, and the last day of a month. It explains the dialects that look alike and mean something else. */
+/**
+ * Parses a five-field crontab line as Debian's cron does, plus {@code L} for the last day of the month. Similar-looking
+ * cron dialects with different semantics are rejected with an explanation.
+ */
 final class CrontabLine {
     private static final Map<String, String> NICKNAMES = Map.of(
             "@hourly",
@@ -48,7 +51,7 @@ final class CrontabLine {
             this.names = names;
         }
 
-        /** Returns one bit for each value. */
+        /** Parses a crontab field into a bit mask of the matching values. */
         long parse(String text) {
             long bits = 0;
             for (String part : text.split(",", -1)) {
@@ -58,9 +61,8 @@ final class CrontabLine {
                 }
                 String step = range.group(3);
                 int from = range.group(1) == null ? min : number(range.group(1));
-                int to = range.group(2) != null
-                        ? number(range.group(2))
-                        : range.group(1) == null || step != null ? max : from;
+                int defaultEnd = range.group(1) == null || step != null ? max : from;
+int to = range.group(2) != null ? number(range.group(2)) : defaultEnd;
                 to = this == WEEKDAY && to == 0 && from > 0 ? SUNDAY : to;
                 int by = step == null ? 1 : Integer.parseInt(step);
                 if (to < from || by == 0 || by > max + 1) {
@@ -91,7 +93,11 @@ final class CrontabLine {
 
     private CrontabLine() {}
 
-    /** @param text in lower case, with single blanks */
+    /**
+     * Parses a crontab line.
+     *
+     * @param text the line in lower case, with single spaces between fields
+     */
     static CalendarLine parse(String text) {
         String[] fields = NICKNAMES.getOrDefault(text, text).split(" ", -1);
         otherDialect(text, fields.length).ifPresent(reason -> {
@@ -103,7 +109,7 @@ final class CrontabLine {
         boolean hasLast = listed.removeIf("l"::equals);
         long days = listed.isEmpty() ? 0 : Field.DAY.parse(String.join(",", listed));
         long written = Field.WEEKDAY.parse(fields[4]);
-        // If neither field of days begins with a star, one of them is enough.
+        // If neither day field starts with a wildcard, a date needs to match only one of them.
         return new CalendarLine(
                 minutes,
                 hours,

@@ -9,9 +9,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The moments at which daylight saving time begins or ends somewhere. A learned schedule does not know the time zone of its job. */
+/**
+ * The daylight saving time transitions of the major time zones. A learned schedule must allow for all of them, because
+ * the job's time zone is unknown.
+ */
 final class DstTransitions {
-    /** All of Europe changes at the same moment. */
+    /**
+     * The time zones whose transitions are considered. Berlin stands for all of Europe, where clocks change
+     * simultaneously.
+     */
     private static final List<String> ZONES = List.of(
             "Europe/Berlin",
             "America/St_Johns",
@@ -44,7 +50,10 @@ final class DstTransitions {
 
     private DstTransitions() {}
 
-    /** Returns by how many seconds clocks may have moved between two times, which are Unix seconds. */
+    /**
+     * Returns the number of seconds by which daylight saving time may have shifted clocks between two times, given in
+     * Unix seconds.
+     */
     static long between(long from, long to) {
         int found = Arrays.binarySearch(TIMES, from);
         int next = found >= 0 ? found : -1 - found;

@@ -5,29 +5,29 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When the next run is due. Times are Unix seconds.
+ * The expected time and the deadlines of a job's next run, in Unix seconds.
  *
- * @param expected when it should come
- * @param latest when it is still punctual
- * @param overdue when it is missed
+ * @param expected the time at which the run is expected
+ * @param latest the latest time at which the run is still on schedule
+ * @param overdue the time after which the run counts as missed
  */
 public record DueTime(long expected, long latest, long overdue) {
     private static final long TOLERANCE_MIN = 30;
     private static final long QUARTER_HOUR = 900;
 
-    /** Returns by how much a run with this interval may be late. */
+    /** Returns how late a run may be for the given run interval. Both values are in seconds. */
     public static long tolerance(long interval) {
         return Math.max(TOLERANCE_MIN, Math.max(Math.min(interval, QUARTER_HOUR), interval / 8));
     }
 
-    /** The grace of a rule replaces the tolerance. */
+    /** Returns a due time in which the grace period, if present, replaces the default tolerance. */
     public DueTime with(Optional<Duration> grace) {
         return grace.isEmpty()
                 ? this
                 : new DueTime(expected, latest, latest + grace.get().toSeconds());
     }
 
-    /** A run that has started is not missed while it may still end. */
+    /** Postpones the overdue deadline to at least the given time, for example while a started run may still finish. */
     public DueTime notBefore(long time) {
         return time <= overdue ? this : new DueTime(expected, latest, time);
     }

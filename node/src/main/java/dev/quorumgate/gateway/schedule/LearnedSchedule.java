@@ -12,23 +12,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A schedule that is learned from the pauses between pushes: the usual interval, and how much it varies. {@link RecurringGaps} adds nights and
- * weekends. The result depends on nothing else, so it is the same on all nodes. {@code docs/internals/jobs.md} explains the rules.
+ * A schedule inferred from the gaps between a job's pushes: their typical length and their spread.
+ * {@link RecurringGaps} accounts for nights and weekends. The result depends only on the push history, so it is the
+ * same on all nodes. Times and lengths are in seconds. {@code docs/internals/jobs.md} explains the heuristics.
  */
 public final class LearnedSchedule implements Schedule {
-    /** The number of pauses that show a pattern. */
+    /** The minimum number of gaps between pushes needed to learn a schedule. */
     private static final int PAUSES_MIN = 4;
 
     private static final int PAUSES_COMPARED = 8;
     private static final int IRREGULAR_FACTOR = 3;
 
-    /** With fewer pauses than this, the spread may be small by chance, and so counts more. */
+    /**
+     * The sample size below which the spread of the gaps may be small by chance, and is therefore weighted more
+     * heavily.
+     */
     private static final int PAUSES_TRUSTED = 32;
 
-    /** A longer pause is not taken for the new pace of a job. */
+    /**
+     * The length in seconds from which a single gap is not treated as the new interval of a job that has slowed down.
+     */
     private static final long PACE_MAX = 4096;
 
-    /** A job whose pauses differ by this many seconds may be waiting in a queue, as in a CI service. That sometimes takes an hour. */
+    /**
+     * The spread of gap lengths, in seconds, from which a job may be waiting in a queue, as in a CI service. Queuing
+     * sometimes takes an hour.
+     */
     private static final long QUEUE_SPREAD = 100;
 
     private static final long QUARTER_HOUR = 900;
@@ -41,20 +50,24 @@ public final class LearnedSchedule implements Schedule {
     private final long interval;
     private final boolean isRegular;
 
-    /** The longest pause that is punctual at any time of the day. */
+    /** The longest gap between runs that is on schedule at any time of day. */
     private final long allowed;
 
-    /** An hour if the job may be waiting in a queue; otherwise 0. */
+    /** The minimum tolerance for a late run: an hour if the job may be waiting in a queue, otherwise 0. */
     private final long toleranceMin;
 
-    /** @param pauses the usual ones and longer ones, the latest first */
+    /**
+     * Derives the interval and the allowed delay from a job's gaps.
+     *
+     * @param pauses the gaps of typical length or longer, newest first
+     */
     private LearnedSchedule(long first, List<Pause> all, List<Pause> pauses) {
         this.first = first;
         this.all = all;
         this.interval = median(sorted(pauses, PAUSES_MIN));
         long[] latest = sorted(pauses, PAUSES_COMPARED);
         long[] measured = sorted(pauses, pauses.size());
-        // A missed run doubles a pause. Smaller differences come from random delays, and from the calendar.
+        // A missed run doubles a gap. Smaller deviations come from random delays and from the calendar.
         long[] alike = between(measured, interval / 2 + 1, (7 * interval - 1) / 4);
         long spread = spread(alike);
         boolean followsCalendar = interval >= 3 * DAY / 2;
@@ -63,7 +76,7 @@ public final class LearnedSchedule implements Schedule {
                         || 4 * within(measured, interval / 3) >= 3 * measured.length);
         this.toleranceMin = spread >= QUEUE_SPREAD ? HOUR : 0;
         if (!isRegular) {
-            // The second longest, so that a single outage does not hide the next one.
+            // Use the second-longest gap, so that a single outage does not mask the next one.
             this.allowed = IRREGULAR_FACTOR * measured[measured.length - 2];
         } else if (followsCalendar) {
             this.allowed = alike[alike.length - 1];
@@ -72,7 +85,7 @@ public final class LearnedSchedule implements Schedule {
         }
     }
 
-    /** Returns the schedule; empty if there are too few runs to judge. */
+    /** Returns the schedule learned from a push history, or empty if there are too few runs. */
     public static Optional<LearnedSchedule> of(PushHistory history) {
         List<Pause> all = history.pauses();
         long magnitudes = 0;
@@ -110,7 +123,7 @@ public final class LearnedSchedule implements Schedule {
         long expected = Math.max(lastRun + interval, resumes);
         latest = Math.max(latest, resumes + variation);
         if (expected - lastRun >= DAY / 4 && expected - WEEK < first && isWeekendSomewhere(expected)) {
-            latest += 2 * DAY; // it is not known yet whether the job runs at weekends
+            latest += 2 * DAY; // not yet known whether the job runs on weekends
         }
         long clockChange = DstTransitions.between(lastRun - tolerance, latest + tolerance + HOUR);
         return new DueTime(
@@ -119,7 +132,10 @@ public final class LearnedSchedule implements Schedule {
                 latest + Math.max(tolerance, clockChange == 0 ? 0 : clockChange + Math.min(tolerance, QUARTER_HOUR)));
     }
 
-    /** Returns the pause before a run, if it is short. A job that has just slowed down may keep that pace. */
+    /**
+     * Returns the length of the gap before the given run if it is below {@link #PACE_MAX}, otherwise 0. A job that has
+     * just slowed down may continue at that interval.
+     */
     private long paceAt(long run) {
         for (int i = all.size() - 1; i >= 0 && all.get(i).end() >= run; i--) {
             if (all.get(i).end() == run && all.get(i).seconds() < PACE_MAX) {
@@ -133,7 +149,10 @@ public final class LearnedSchedule implements Schedule {
         return between(seconds, interval - difference, interval + difference).length;
     }
 
-    /** Returns the distance from the median within which four of five lengths lie. A run by hand or a change of the clocks is the fifth. */
+    /**
+     * Returns the distance from the median that covers 80% of the gap lengths. This excludes outliers from manual runs
+     * and clock changes.
+     */
     private static long spread(long[] sorted) {
         long[] distances = new long[sorted.length];
         Arrays.setAll(distances, i -> Math.abs(sorted[i] - median(sorted)));
@@ -141,7 +160,10 @@ public final class LearnedSchedule implements Schedule {
         return distances[(distances.length - 1) * 4 / 5];
     }
 
-    /** Returns whether short pauses are probably those between the hosts or steps of a run, of a job that has had few runs so far. */
+    /**
+     * Returns whether the learned interval probably reflects gaps between the hosts or steps of a single run, as can
+     * happen while a job has had few runs.
+     */
     private boolean isWithinARun(PushHistory history) {
         if (interval >= 2 * HOUR) {
             return false;
@@ -154,7 +176,9 @@ public final class LearnedSchedule implements Schedule {
         return history.last() - first - resting < DAY / 4 && (resting > 0 || isFirstRun);
     }
 
-    /** Returns the latest pauses of at least this magnitude, the latest first. */
+    /**
+     * Returns the most recent gaps whose length in seconds has at least {@code magnitude} binary digits, newest first.
+     */
     private static List<Pause> latest(List<Pause> all, int magnitude) {
         List<Pause> found = new ArrayList<>();
         int complete = PushHistory.Depth.FULL.latest(magnitude);
@@ -166,7 +190,10 @@ public final class LearnedSchedule implements Schedule {
         return found;
     }
 
-    /** Returns whether the job has lately spent most of its time in such pauses. Nights after office hours, weekends and outages take less. */
+    /**
+     * Returns whether the given gaps account for most of the job's recent time. Nights, weekends and outages account
+     * for too little to qualify.
+     */
     private static boolean areUsual(List<Pause> pauses, PushHistory history) {
         long[] latest = sorted(pauses, PAUSES_MIN);
         long otherTime = history.last() - pauses.get(PAUSES_MIN - 1).start();
@@ -176,7 +203,7 @@ public final class LearnedSchedule implements Schedule {
         return PAUSES_MIN * median(latest) >= 3 * otherTime;
     }
 
-    /** From Friday noon to Monday noon in UTC. */
+    /** Returns whether the time is between Friday noon and Monday noon UTC. */
     private static boolean isWeekendSomewhere(long time) {
         return Instant.ofEpochSecond(time - DAY / 2)
                         .atOffset(ZoneOffset.UTC)
@@ -189,7 +216,7 @@ public final class LearnedSchedule implements Schedule {
         return sorted[(sorted.length - 1) / 2];
     }
 
-    /** Returns the lengths of at most this many first pauses. */
+    /** Returns the lengths of up to {@code count} gaps from the start of the list, in ascending order. */
     private static long[] sorted(List<Pause> pauses, int count) {
         long[] seconds = new long[Math.min(count, pauses.size())];
         Arrays.setAll(seconds, i -> pauses.get(i).seconds());
@@ -209,7 +236,7 @@ public final class LearnedSchedule implements Schedule {
         return Arrays.copyOfRange(sorted, from, to);
     }
 
-    /** The tag of a page has this text, so it must be the same for equal schedules. */
+    /** Returns a description that must be identical for equal schedules, because the web UI's ETags depend on it. */
     @Override
     public String toString() {
         return "learned " + interval + " to " + allowed + " s";

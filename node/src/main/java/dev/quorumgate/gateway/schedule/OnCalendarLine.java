@@ -8,7 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the {@code OnCalendar} of a systemd timer: days of the week, a date and a time, of which each may be missing. Seconds are dropped. */
+/**
+ * Parses the {@code OnCalendar} expression of a systemd timer: days of the week, a date and a time, each of which is
+ * optional. Seconds are ignored.
+ */
 final class OnCalendarLine {
     private static final Map<String, String> WORDS = Map.of(
             "minutely",
@@ -37,14 +40,21 @@ final class OnCalendarLine {
 
     private OnCalendarLine() {}
 
-    /** Returns whether a line is meant to be of this kind. */
+    /**
+     * Returns whether a schedule line appears to use systemd syntax rather than crontab syntax. The line may still be
+     * invalid.
+     */
     static boolean isMeant(String text) {
         return text.split(" ", -1).length < 5
                 && (text.matches(".*[:~].*|(\\S+ )?[*\\d][^ -]*-\\S+( [a-z]\\S*)?|(mon|tue|wed|thu|fri|sat|sun).*")
                         || WORDS.containsKey(text.split(" ", -1)[0]));
     }
 
-    /** @param text in lower case, with single blanks */
+    /**
+     * Parses an {@code OnCalendar} expression.
+     *
+     * @param text the expression in lower case, with single spaces between fields
+     */
     static CalendarLine parse(String text) {
         String first = text.split(" ", -1)[0];
         Matcher line = LINE.matcher(WORDS.getOrDefault(first, first) + text.substring(first.length()) + " ");
@@ -76,7 +86,11 @@ final class OnCalendarLine {
         return Objects.requireNonNullElse(line.group(name), absent);
     }
 
-    /** @param isFromEnd whether a step leads to lower numbers */
+    /**
+     * Parses a date or time field into a bit mask of the matching values.
+     *
+     * @param isFromEnd true if days are counted from the end of the month, so that an open-ended step counts down
+     */
     private static long values(String text, int min, int max, boolean isFromEnd) {
         long bits = 0;
         for (String part : (text.equals("*") ? min + ".." + max : text).split(",", -1)) {

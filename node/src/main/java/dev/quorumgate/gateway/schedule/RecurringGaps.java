@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The long pauses that a job has at the same time of each day, week or month. They need no time zone or calendar. Two of the last three periods
- * decide, so that a holiday or a run by hand changes nothing. Times are Unix seconds.
+ * Detects long gaps between a job's pushes that recur at the same time each day, week or month, without needing a time
+ * zone or calendar. A gap must occur in two of the last three periods, so that a holiday or a manual run has no effect.
+ * Times are Unix seconds.
  */
 final class RecurringGaps {
     private static final int VOTES = 3;
 
-    /** A day on which the job did not run at all has no vote, so the search may have to pass a weekend. */
+    /**
+     * The maximum number of periods to look back. A day without any run is skipped, so the search may have to cross a
+     * weekend.
+     */
     private static final int PERIODS_MAX = 7;
 
     private enum Period {
@@ -25,7 +29,7 @@ final class RecurringGaps {
 
         private final long seconds;
 
-        /** By how much its length varies. A shorter pause than twice that is not compared. */
+        /** How much the period's length varies, in seconds. Gaps shorter than twice this value are ignored. */
         private final long variation;
 
         Period(Duration length, Duration variation) {
@@ -38,8 +42,10 @@ final class RecurringGaps {
     private final List<Pause> pauses = new ArrayList<>();
 
     /**
+     * Collects the long gaps of a push history.
+     *
      * @param first the time of the first push
-     * @param punctual the length up to which a pause needs no explanation
+     * @param punctual the length in seconds up to which a gap is on schedule, and therefore ignored
      */
     RecurringGaps(long first, List<Pause> all, long punctual) {
         this.first = first;
@@ -50,7 +56,7 @@ final class RecurringGaps {
         }
     }
 
-    /** Returns when a silence usually ends, if the job usually has it from the first to the second time; otherwise 0. */
+    /** Returns the expected end of a recurring gap that spans the given time range, or 0 if there is no such gap. */
     long endOf(long from, long to) {
         long end = 0;
         for (Period period : pauses.isEmpty() ? List.<Period>of() : List.of(Period.values())) {
@@ -59,7 +65,10 @@ final class RecurringGaps {
         return end;
     }
 
-    /** While there are fewer than three periods, one is enough. */
+    /**
+     * Returns the expected end of a gap that recurs with the given period, or 0 if there is none. With fewer than three
+     * periods of history, one occurrence is enough.
+     */
     private long endOf(long from, long to, Period period) {
         List<Long> ends = new ArrayList<>();
         for (int i = 1;
@@ -71,7 +80,10 @@ final class RecurringGaps {
         return ends.isEmpty() ? 0 : ends.get(ends.size() / 2);
     }
 
-    /** Returns the end of the pause that the job had this much earlier, moved to now; 0 if it had none, and empty if it was absent for the whole period. */
+    /**
+     * Finds the gap that spanned the time range {@code shift} seconds earlier, and returns its end projected onto the
+     * current period. Returns 0 if there was no such gap, or empty if the job did not run for that whole period.
+     */
     private OptionalLong vote(long from, long to, Period period, long shift) {
         long slack = period.variation + DstTransitions.between(from - shift, to);
         long end = 0;
@@ -84,7 +96,7 @@ final class RecurringGaps {
             if (pause.seconds() >= period.seconds) {
                 return OptionalLong.empty();
             }
-            // The slack moves a pause, and makes only a long one longer.
+            // The slack can shift any gap, but extends only a long gap.
             end = Math.max(
                     end,
                     Math.min(

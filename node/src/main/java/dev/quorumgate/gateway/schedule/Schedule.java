@@ -6,18 +6,21 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Optional;
 
-/** When a job or a group is expected to run. */
+/** Determines when a job or a group is expected to run. */
 public sealed interface Schedule permits CronSchedule, IntervalSchedule, LearnedSchedule {
-    /** Returns when the run is due that follows one at this time, in Unix seconds. */
+    /** Returns when the next run is due, given the time of the last run in Unix seconds. */
     DueTime after(long lastRun);
 
-    /** Returns the usual time from one run to the next; for a cron expression, the shortest. */
+    /** Returns the typical time between runs, or the shortest time for a cron expression. */
     Duration interval();
 
-    /** Returns whether most pauses are as expected. Otherwise only a very long one is noticed. */
+    /**
+     * Returns whether most runs occur at the expected interval. An irregular job becomes overdue only after a very long
+     * gap.
+     */
     boolean isRegular();
 
-    /** Returns the schedule that a rule sets; empty for never, or if this node does not know the time zone. */
+    /** Returns the configured schedule, or empty if it is {@code never} or this node does not know its time zone. */
     static Optional<Schedule> of(ScheduleSpec timing) {
         if (!timing.hasCron()) {
             return timing.isNever() ? Optional.empty() : Optional.of(new IntervalSchedule(timing.interval()));

@@ -1,4 +1,4 @@
-/** When a run is due: by a cron expression, by an interval, or by what the earlier runs show. */
+/** Computes when a job's next run is due, from a cron expression, a fixed interval, or the history of earlier runs. */
 @NullMarked
 package dev.quorumgate.gateway.schedule;
 

@@ -3,9 +3,12 @@ package dev.quorumgate.gateway.scrape;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import java.io.OutputStream;
 
-/** Assembles a stream from compressed pieces. Data between them is collected and compressed here, so that small parts share their overhead. */
+/**
+ * Assembles a compressed response from separately compressed chunks. Uncompressed data between the chunks is buffered
+ * and compressed together, to amortize the overhead of small writes.
+ */
 abstract class CompressingSink extends ResponseSink {
-    /** Minimum size of a part that is compressed on its own, in bytes. */
+    /** The minimum size of a chunk that is compressed separately, in bytes. */
     private static final int OWN_PIECE_MIN = 1024;
 
     private final ByteBuilder collected = ByteBuilder.draining(ScrapeOutput.PART_BYTES, this::writeCollected);
@@ -14,7 +17,7 @@ abstract class CompressingSink extends ResponseSink {
         super(out);
     }
 
-    /** Compresses a part for the current end of the stream. */
+    /** Compresses the data into a chunk that is valid at the current end of the stream. */
     abstract EncodedChunk compress(ByteBuilder part);
 
     abstract void writeCompressed(EncodedChunk piece);

@@ -4,7 +4,7 @@ import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The compression of an answer. */
+/** The compression algorithm of a scrape response. */
 public enum Compression {
     IDENTITY {
         @Override
@@ -30,14 +30,14 @@ public enum Compression {
         }
     };
 
-    /** Returns whether this machine supports it. The native library may be missing. */
+    /** Returns whether this algorithm can be used on this machine, which may lack the native library. */
     public boolean isAvailable() {
         return true;
     }
 
     abstract ResponseSink sink(OutputStream out) throws IOException;
 
-    /** Loaded for the first scraper that needs it, because few do. */
+    /** Loads the native zstd library lazily, because few scrapers need it. */
     private static final class Zstd {
         static final boolean LOADED = load();
 
@@ -46,7 +46,7 @@ public enum Compression {
                 Native.load();
                 return Native.isLoaded();
             } catch (UnsatisfiedLinkError | ExceptionInInitializerError e) {
-                return false; // no library for this machine, or no directory for it; gzip is used instead
+                return false; // no library for this platform, or nowhere to unpack it; gzip is used instead
             }
         }
     }

@@ -1,8 +1,8 @@
 package dev.quorumgate.gateway.scrape;
 
 /**
- * Computes the CRC-32 of two consecutive pieces of data from those of the pieces. If n zero bits are appended to data, its CRC,
- * as a polynomial over GF(2), is multiplied by x^n modulo the polynomial of the CRC. Then the CRC of the second piece is added.
+ * Computes the CRC-32 of two concatenated chunks from their individual CRCs. Appending n zero bits to data multiplies
+ * its CRC, as a polynomial over GF(2), by x^n modulo the CRC polynomial. The second chunk's CRC is then added.
  *
  * <p>Polynomials are bit-reflected, as in CRC-32 itself: the highest bit is the coefficient of x^0.
  */
@@ -10,14 +10,14 @@ final class Crc32Combination {
     private static final int POLYNOMIAL = 0xEDB88320;
     private static final int ONE = 0x80000000;
 
-    /** x^(2^n) at index n. */
+    /** A lookup table that holds x^(2^n), modulo the CRC polynomial, at index n. */
     private static final int[] POWERS = powers();
 
     private Crc32Combination() {}
 
     /**
-     * Returns the value that {@link #combine} needs for the length of the second piece. It is expensive, so it is kept with the
-     * piece.
+     * Returns the factor that {@link #combine} needs for a second chunk of the given length. The computation is
+     * expensive, so the result is stored with the chunk.
      */
     static int shift(long bytes) {
         int product = ONE;
@@ -31,7 +31,7 @@ final class Crc32Combination {
         return product;
     }
 
-    /** Returns the CRC of the first piece followed by the second one. */
+    /** Returns the CRC-32 of the first chunk followed by the second chunk. */
     static int combine(int first, int second, int secondShift) {
         return multiply(secondShift, first) ^ second;
     }

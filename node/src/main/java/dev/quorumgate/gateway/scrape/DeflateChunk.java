@@ -5,17 +5,21 @@ import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
 /**
- * A part of an answer with its compressed form: deflate blocks that end on a byte boundary. They refer to no earlier data but their
- * context, the last bytes before them. So consecutive compressed pieces are a valid compressed stream, if each follows its context. Immutable.
+ * A chunk of a scrape response, compressed into deflate blocks that end on a byte boundary. The only earlier data that
+ * a chunk refers to is its dictionary: the last uncompressed bytes before the chunk. Concatenated chunks therefore form
+ * a valid deflate stream if each chunk follows its dictionary. Immutable.
  */
 final class DeflateChunk implements EncodedChunk {
-    /** Higher levels gain nothing, and those below 4 ignore {@link Deflater#FILTERED}. */
+    /** The compression level. Higher levels compress no better, and levels below 4 ignore {@link Deflater#FILTERED}. */
     private static final int LEVEL = 5;
 
-    /** The context of a piece that can follow anything. */
+    /** The empty dictionary, for a chunk that refers to no earlier data. */
     static final byte[] NO_CONTEXT = {};
 
-    /** Enough for a line of a usual series. The first line of a piece then takes as little room as the others. */
+    /**
+     * The dictionary size, which fits the line of a typical series. A chunk's first line then compresses as well as its
+     * other lines.
+     */
     private static final int CONTEXT_BYTES = 96;
 
     private final byte[] compressed;
@@ -34,20 +38,23 @@ final class DeflateChunk implements EncodedChunk {
         this.ending = ending;
     }
 
-    /** Creates a deflater for pieces. It ignores short matches: digits repeat by chance, and take less room as literals. */
+    /**
+     * Creates a deflater for chunks. The deflater ignores short matches, because digits repeat by chance and take less
+     * space as literals.
+     */
     static Deflater newDeflater() {
         Deflater deflater = new Deflater(LEVEL, true);
         deflater.setStrategy(Deflater.FILTERED);
-        deflater.deflate(new byte[1]); // the call that applies a strategy does not flush, so it cannot make a piece
+        deflater.deflate(new byte[1]); // the call that applies a strategy does not flush, so it cannot produce a chunk
         return deflater;
     }
 
     /**
-     * Compresses {@code length} bytes.
+     * Compresses the first {@code length} bytes of the array into a chunk.
      *
-     * @param context the {@link #ending} of the piece before
-     * @param deflater a deflater for raw deflate that no other thread uses. It must have created only pieces before: each of them
-     *     ends with a full flush, after which it does not refer to earlier data
+     * @param context the {@link #ending} of the previous chunk
+     * @param deflater a raw deflater that no other thread uses. It must have been used only for chunks, because each
+     *     chunk ends with a full flush, which prevents references to earlier data
      */
     static DeflateChunk of(byte[] plain, int length, byte[] context, Deflater deflater) {
         CRC32 crc = new CRC32();
@@ -75,12 +82,12 @@ final class DeflateChunk implements EncodedChunk {
         return compressed;
     }
 
-    /** Returns the last plain bytes, which are the context of the next piece. */
+    /** Returns the last uncompressed bytes, which are the dictionary of the next chunk. */
     byte[] ending() {
         return ending;
     }
 
-    /** Returns whether the piece is valid after these bytes. */
+    /** Returns whether this chunk is valid after the given bytes, which must equal its compression dictionary. */
     boolean canFollow(byte[] bytes) {
         return Arrays.equals(context, bytes);
     }
@@ -89,7 +96,7 @@ final class DeflateChunk implements EncodedChunk {
         return plainLength;
     }
 
-    /** Returns the CRC-32 of {@code before} followed by this piece. */
+    /** Returns the CRC-32 of the stream including this chunk, given the CRC-32 of the preceding data. */
     int crcAfter(int before) {
         return Crc32Combination.combine(before, crc, crcShift);
     }

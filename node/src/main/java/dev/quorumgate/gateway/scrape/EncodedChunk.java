@@ -1,14 +1,17 @@
 package dev.quorumgate.gateway.scrape;
 
-/** A part of a block, in the form that a {@link ResponseSink} has made of it. Immutable. */
+/**
+ * A cacheable chunk of a rendered {@link ScrapeBlock}, as encoded by a {@link ResponseSink}: uncompressed, deflate or
+ * zstd. Immutable.
+ */
 sealed interface EncodedChunk permits EncodedChunk.Plain, EncodedChunk.Frame, DeflateChunk {
-    /** The estimated size of the objects around the bytes. */
+    /** The estimated heap overhead of a chunk's objects, excluding its payload. */
     int OVERHEAD_BYTES = 128;
 
-    /** Returns the estimated size on the heap. */
+    /** Returns the estimated heap size of this chunk. */
     long heapBytes();
 
-    /** Bytes without compression. */
+    /** An uncompressed chunk. */
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
     record Plain(byte[] bytes) implements EncodedChunk {
         @Override
@@ -17,7 +20,7 @@ sealed interface EncodedChunk permits EncodedChunk.Plain, EncodedChunk.Frame, De
         }
     }
 
-    /** A frame of zstd. */
+    /** A chunk that is compressed as one zstd frame. */
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
     record Frame(byte[] bytes) implements EncodedChunk {
         @Override

@@ -9,9 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One family of an answer: one of the node, a pushed one, or both together. At least one of them is present.
+ * A metric family in a scrape response, made up of the node's own metrics, pushed metrics, or both. At least one of the
+ * two is present.
  *
- * @param name the name for the scraper
+ * @param name the family name as the scraper sees it, after escaping
  */
 record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyIndexEntry> pushed, ScrapeBlocks blocks) {
     MetricType type() {
@@ -24,18 +25,18 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyInd
         return own.isPresent() ? own.get().metadata().help() : pushed.flatMap(FamilyIndexEntry::help);
     }
 
-    /** Returns the unit, unless scrapers would refuse the whole answer because of it. */
+    /** Returns the family's unit, or empty if it has none or the unit would make scrapers reject the whole response. */
     Optional<String> unit() {
         Optional<String> unit = own.isPresent() ? own.get().metadata().unit() : pushed.flatMap(FamilyIndexEntry::unit);
         return unit.filter(text -> OpenMetricsRules.allowUnit(name, type(), text));
     }
 
-    /** Returns whether the scraper gets another name than that in the store. */
+    /** Returns whether escaping makes the exposed name differ from the stored name. */
     boolean isRenamed() {
         return pushed.isPresent() && !pushed.get().name().equals(name);
     }
 
-    /** Returns whether its name, or that of one of its samples, belongs to one of the other families. */
+    /** Returns whether the family's name, or one of its sample names, collides with another family. */
     boolean sharesSampleName(OpenMetricsRules.Types others) {
         return isTaken(name, others)
                 || (type().hasSumAndCount() && (isTaken(name + "_sum", others) || isTaken(name + "_count", others)))
@@ -46,12 +47,12 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyInd
         return others.of(sample).isPresent() || OpenMetricsRules.isSumCountOrBucket(sample, others);
     }
 
-    /** Returns whether a label of a pushed metric has a name that is not plain. */
+    /** Returns whether any pushed label name is outside Prometheus's legacy character set, and so may need escaping. */
     boolean hasForeignLabels() {
         return !allBlocksMatch(block -> !block.hasForeignLabels());
     }
 
-    /** Returns whether OpenMetrics allows the values. */
+    /** Returns whether all of the family's values are valid in OpenMetrics. */
     boolean isAllowedInOpenMetrics() {
         return !OpenMetricsRules.restrictValues(
                         pushed.map(FamilyIndexEntry::name).orElse(name), type())
@@ -65,20 +66,20 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyInd
         return OpenMetricsRules.allowExemplars(name, type()) && !allBlocksMatch(block -> !block.hasExemplars());
     }
 
-    /** Returns the size of the unescaped metrics in protobuf. */
+    /** Returns the protobuf size of the family's unescaped metrics, in bytes. */
     long protobufLength() {
         long[] sum = {own.map(family -> family.byteCount()).orElse(0L)};
         forEachBlock(block -> sum[0] += block.protobufLength());
         return sum[0];
     }
 
-    /** Visits the unescaped metrics of the node, and then those of each group. */
+    /** Visits the family's unescaped metrics: first the node's own, then each group's. */
     void forEachPart(Consumer<MetricFamily> action) {
         own.ifPresent(action);
         forEachBlock(block -> block.forEach(action));
     }
 
-    /** Visits the pushed metrics in the order of the scrape. */
+    /** Visits the blocks of pushed metrics in scrape order. */
     void forEachBlock(Consumer<ScrapeBlock> action) {
         allBlocksMatch(block -> {
             action.accept(block);

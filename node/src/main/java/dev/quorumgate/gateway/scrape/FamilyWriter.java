@@ -7,20 +7,20 @@ import dev.quorumgate.metrics.write.TextDialect;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Writes families in one format. For one thread, and for one answer. */
+/** Writes the metric families of a scrape response in one exposition format. Single-use and not thread-safe. */
 interface FamilyWriter {
     /**
-     * Writes what comes before the metrics of a family.
+     * Writes the header of a metric family.
      *
-     * @param protobufLength computes the size of all its metrics in protobuf
-     * @return the writer of its metrics
+     * @param protobufLength computes the protobuf size of all the family's metrics
+     * @return a consumer that writes the family's metrics
      */
     Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength);
 
-    /** Writes what follows the metrics of a family. */
+    /** Writes the trailer of the current family, if the format has one. */
     void endFamily();
 
-    /** Ends the answer. */
+    /** Writes the trailer of the response, if the format has one. */
     void end();
 
     static FamilyWriter of(ExpositionFormat.Encoding encoding, ByteBuilder out) {

@@ -14,7 +14,7 @@ import java.io.UncheckedIOException;
 public final class GroupTextWriter {
     private GroupTextWriter() {}
 
-    /** Writes the text while it is rendered. The stream remains open. */
+    /** Streams the group's metrics to {@code out} as they are rendered. Does not close the stream. */
     public static void write(Group group, OutputStream out) throws IOException {
         try (ResponseSink sink = new ResponseSink(out)) {
             ByteBuilder text =

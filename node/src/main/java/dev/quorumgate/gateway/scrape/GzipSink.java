@@ -14,7 +14,7 @@ import java.util.zip.Deflater;
  */
 final class GzipSink extends CompressingSink {
     private static final byte[] HEADER = {0x1F, (byte) 0x8B, 8, 0, 0, 0, 0, 0, 0, (byte) 0xFF};
-    /** An empty block that is marked as the last one. */
+    /** An empty deflate block that is marked as final. */
     private static final byte[] LAST_BLOCK = {3, 0};
 
     private final Deflater deflater;
@@ -51,7 +51,7 @@ final class GzipSink extends CompressingSink {
     @Override
     void writeCollected(ByteBuilder part) {
         super.writeCollected(part);
-        context = DeflateChunk.NO_CONTEXT; // it may have values of the node, which differ in each scrape
+        context = DeflateChunk.NO_CONTEXT; // buffered data may include node metrics, which change with every scrape
     }
 
     @Override

@@ -24,8 +24,9 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /**
- * The families of an answer, in the order of their unescaped names: a view and the families of the node, merged by name. Each family exists
- * only while it is visited, so that a scrape needs no memory for each name. For one thread.
+ * The metric families of a scrape response: the pushed families of a state view and the node's own families, merged and
+ * sorted by unescaped name. Each family object exists only while it is visited, so that a scrape needs no memory per
+ * metric name. Not thread-safe.
  */
 final class MergedFamilies {
     private static final List<MetricType> TYPES = List.of(MetricType.values());
@@ -35,7 +36,7 @@ final class MergedFamilies {
     private final Escaping escaping;
     private final NavigableMap<String, MetricFamily> own = new TreeMap<>(CodePointOrder.INSTANCE);
 
-    /** The positions of the families whose escaped names are taken. */
+    /** The positions of the families that are omitted because their escaped names collide with other families. */
     private final BitSet displaced = new BitSet();
 
     private final int hiddenOwnFamilies;
@@ -72,7 +73,10 @@ final class MergedFamilies {
         return needsText;
     }
 
-    /** Only text keeps the type of every counter, and only OpenMetrics has exemplars, which take precedence. */
+    /**
+     * Returns whether the text format loses less than OpenMetrics. Only text keeps the type of every counter, but only
+     * OpenMetrics has exemplars, which take precedence.
+     */
     private boolean isBetterAsText() {
         return losesCounterTypes && !anyMatch(ExposedFamily::hasExemplars);
     }
@@ -84,14 +88,15 @@ final class MergedFamilies {
     }
 
     /**
-     * Returns the number of families that are left out: those of the node if a pushed one has the same name and another type, and those whose
-     * escaped name belongs to another family or its samples.
+     * Returns the number of families omitted from the scrape. A node family is omitted if a pushed family has the same
+     * name and a different type. A pushed family is omitted if its escaped name collides with another family or its
+     * samples.
      */
     int hiddenFamilies() {
         return hiddenOwnFamilies + displaced.cardinality();
     }
 
-    /** Visits the families that are exposed. */
+    /** Visits the families to expose, in order of their unescaped names. */
     void forEach(Consumer<ExposedFamily> action) {
         forEachMerged((family, position) -> {
             if (!displaced.get(position)) {
@@ -148,7 +153,10 @@ final class MergedFamilies {
         return false;
     }
 
-    /** Plain names take precedence over escaped ones, then the first ones in order. */
+    /**
+     * Finds collisions between escaped family names, and checks the names for OpenMetrics if requested. In a collision,
+     * a name that needs no escaping wins, and otherwise the first name in scrape order.
+     */
     private void checkNames(Optional<HashedKeys> escapedNames, boolean isOpenMetrics) {
         OpenMetricsRules.Types types =
                 name -> plainType(name).or(() -> escapedNames.flatMap(taken -> escapedType(taken, name)));

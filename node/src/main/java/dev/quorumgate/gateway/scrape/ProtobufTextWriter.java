@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.write.ProtobufTextEncoder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Writes protobuf as text for people. */
+/** Writes metric families in the human-readable protobuf text format. */
 final class ProtobufTextWriter implements FamilyWriter {
     private final ProtobufTextEncoder encoder;
 
@@ -29,6 +29,6 @@ final class ProtobufTextWriter implements FamilyWriter {
 
     @Override
     public void end() {
-        // this format has nothing there
+        // This format has no response trailer.
     }
 }

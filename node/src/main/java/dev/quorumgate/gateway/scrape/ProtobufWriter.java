@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.write.ProtobufEncoder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Writes delimited protobuf, in which the length of each family comes before it. */
+/** Writes metric families in the delimited protobuf format, which prefixes each family with its length. */
 record ProtobufWriter(ByteBuilder out) implements FamilyWriter {
     @Override
     public Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength) {
@@ -19,11 +19,11 @@ record ProtobufWriter(ByteBuilder out) implements FamilyWriter {
 
     @Override
     public void endFamily() {
-        // this format has nothing there
+        // This format has no family trailer.
     }
 
     @Override
     public void end() {
-        // this format has nothing there
+        // This format has no response trailer.
     }
 }

@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
- * Receives the parts of an answer in order, and writes them. This class does not compress; its subclasses do. A failure of the stream is an
- * {@link UncheckedIOException}, because it passes through the encoders. For one thread.
+ * Writes the chunks of a scrape response to a stream, in order. This class does not compress; its subclasses do. I/O
+ * errors are thrown as {@link UncheckedIOException}, because they must propagate through the encoders. Not thread-safe.
  */
 class ResponseSink implements AutoCloseable {
     private final OutputStream out;
@@ -16,17 +16,19 @@ class ResponseSink implements AutoCloseable {
         this.out = out;
     }
 
-    /** Appends bytes that are not kept. */
+    /** Appends bytes that will not be cached. */
     void append(byte[] bytes, int length) {
         write(bytes, length);
     }
 
-    /** Returns the part in a form that can be kept, and that can be appended next. */
+    /** Encodes the data as a cacheable chunk that is valid at the current end of the stream. */
     EncodedChunk pieceOf(ByteBuilder part) {
         return new EncodedChunk.Plain(part.toByteArray());
     }
 
-    /** Returns whether a piece that a sink of this kind has made is valid at this place. */
+    /**
+     * Returns whether a cached chunk, encoded by a sink of the same type, is valid at the current end of the stream.
+     */
     boolean canAppend(EncodedChunk piece) {
         return true;
     }
@@ -36,10 +38,10 @@ class ResponseSink implements AutoCloseable {
         append(bytes, bytes.length);
     }
 
-    /** Ends a complete answer. The stream remains open. */
+    /** Completes a successful response. Does not close the stream. */
     void finish() {}
 
-    /** Frees native memory. */
+    /** Frees the compressor's native memory, if any. */
     @Override
     public void close() {}
 

@@ -12,12 +12,13 @@ import java.util.Collection;
 import java.util.function.Consumer;
 
 /**
- * One answer to a scrape: a view and the families of the node, merged by name. For one thread.
+ * A single scrape response: the pushed families of a state view and the node's own families, merged by name. Not
+ * thread-safe.
  *
- * <p>A scrape never fails because of pushed data, and no scraper refuses it. Data that contradicts other data is left out. If
- * OpenMetrics does not allow some data, the whole answer is in the text format.
+ * <p>Pushed data never makes a scrape fail, or a scraper reject it. Conflicting data is omitted. If any data is invalid
+ * in OpenMetrics, the whole response uses the text format.
  *
- * <p>What the cache lacks is rendered while it is sent, so the memory of a scrape does not depend on the size of a group or a block.
+ * <p>Uncached data is streamed as it is rendered, so memory usage does not depend on the size of a group or a block.
  */
 public final class Scrape {
     private final MergedFamilies exposure;
@@ -27,10 +28,10 @@ public final class Scrape {
     private int familiesWithDroppedSeries;
 
     /**
-     * Prepares an answer from this view.
+     * Prepares a scrape response for a state view.
      *
-     * @param ownFamilies families of the node, with unique names
-     * @param wanted the requested format
+     * @param ownFamilies the node's own metric families, with unique names
+     * @param wanted the format that the scraper requested
      */
     public Scrape(StateView groups, Collection<MetricFamily> ownFamilies, ExpositionFormat wanted, ScrapeCache cache) {
         this.cache = cache;
@@ -39,12 +40,12 @@ public final class Scrape {
         this.format = exposure.needsText() ? wanted.asText() : wanted;
     }
 
-    /** Returns the format of the answer. */
+    /** Returns the actual response format, which may be text even if OpenMetrics was requested. */
     public ExpositionFormat format() {
         return format;
     }
 
-    /** Writes the answer. The stream remains open. */
+    /** Writes the response body. Does not close the stream. */
     public void write(Compression compression, OutputStream out) throws IOException {
         familiesWithDroppedSeries = 0;
         ScrapeCache.Form form = new ScrapeCache.Form(format.encoding(), compression);
@@ -62,7 +63,7 @@ public final class Scrape {
         cache.sweep(number, isOfAllGroups);
     }
 
-    /** Returns how many families the last {@link #write} left out, completely or in part. */
+    /** Returns the number of families that the last {@link #write} omitted, completely or in part. */
     public int hiddenFamilies() {
         return exposure.hiddenFamilies() + familiesWithDroppedSeries;
     }
@@ -74,7 +75,7 @@ public final class Scrape {
         }
         Consumer<MetricFamily> metrics = writer.begin(family, family::protobufLength);
         if (family.isRenamed()) {
-            family.forEachPart(metrics); // the cache has the lines with the unescaped name
+            family.forEachPart(metrics); // cached lines have the unescaped name
         } else {
             family.own().ifPresent(metrics);
             family.forEachBlock(block -> output.sendBlock(block.cached(), () -> block.forEach(metrics)));
@@ -82,7 +83,10 @@ public final class Scrape {
         writer.endFamily();
     }
 
-    /** The series that can be exposed depend on those of all groups, so nothing is kept. Few scrapers request this. */
+    /**
+     * Writes a family with escaped label names. The output is not cached, because collisions between escaped series
+     * depend on all groups. Few scrapers request escaping.
+     */
     private void writeEscaped(ExposedFamily family, FamilyWriter writer) {
         FamilyEscaper escaper = new FamilyEscaper(family::forEachPart, format.escaping());
         familiesWithDroppedSeries += escaper.hasDroppedSeries() ? 1 : 0;

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of one family in the groups of one leaf of the index of names, with unescaped names. It is the unit of the {@link ScrapeCache}.
- * For one thread.
+ * The unit of caching in the {@link ScrapeCache}: one family's metrics for the groups in one leaf of the metric name
+ * index. Names are unescaped. Not thread-safe.
  */
 final class ScrapeBlock {
     private final StateView view;
@@ -30,7 +30,11 @@ final class ScrapeBlock {
     private @Nullable List<Group> groups;
     private ScrapeCache.@Nullable Entry entry;
 
-    /** @param type the exposed type, which must fit that of the metrics */
+    /**
+     * Creates the block for one leaf of the metric name index.
+     *
+     * @param type the exposed type, which must be compatible with the type of the stored metrics
+     */
     ScrapeBlock(
             StateView view,
             boolean isViewPartial,
@@ -46,7 +50,7 @@ final class ScrapeBlock {
         this.cache = cache;
     }
 
-    /** Returns whether the view has any of the groups. */
+    /** Returns whether the state view, which may be filtered, contains any of this block's groups. */
     boolean isInView() {
         if (!isViewPartial) {
             return true;
@@ -55,7 +59,10 @@ final class ScrapeBlock {
         return first != null && first.compareTo(leaf.key(leaf.size() - 1)) <= 0 && !groups().isEmpty();
     }
 
-    /** Returns what the cache has for these values. A block of which the view lacks some groups is not cached. */
+    /**
+     * Returns the cache entry for this block's current values. The block is not cached if a filtered state view lacks
+     * some of its groups.
+     */
     ScrapeCache.Entry cached() {
         if (entry == null) {
             entry = isViewPartial && groups().size() < leaf.size()
@@ -65,7 +72,10 @@ final class ScrapeBlock {
         return entry;
     }
 
-    /** Visits the families that are exposed: those without earlier duplicates. */
+    /**
+     * Visits the family of each group in this block, skipping families that duplicate a series that another group
+     * stored earlier.
+     */
     void forEach(Consumer<MetricFamily> action) {
         allMatch(family -> {
             action.accept(family);
@@ -73,7 +83,7 @@ final class ScrapeBlock {
         });
     }
 
-    /** Returns the size of the metrics in protobuf. */
+    /** Returns the protobuf size of this block's metrics, in bytes. */
     long protobufLength() {
         if (cached().protobufLength < 0) {
             long[] sum = {0};
@@ -83,7 +93,7 @@ final class ScrapeBlock {
         return cached().protobufLength;
     }
 
-    /** Returns whether a label has a name that is not plain. */
+    /** Returns whether any label name is outside Prometheus's legacy character set, and so may need escaping. */
     boolean hasForeignLabels() {
         Boolean known = cached().hasForeignLabels;
         if (known == null) {
@@ -94,7 +104,7 @@ final class ScrapeBlock {
         return known;
     }
 
-    /** Returns whether OpenMetrics allows the values. */
+    /** Returns whether all of this block's values are valid in OpenMetrics. */
     boolean isAllowedInOpenMetrics() {
         Boolean known = cached().isAllowedInOpenMetrics;
         if (known == null) {
@@ -114,7 +124,7 @@ final class ScrapeBlock {
         return known;
     }
 
-    /** Unpacks one family at a time. */
+    /** Returns whether all exposed families in this block match the predicate. Decodes one family at a time. */
     private boolean allMatch(Predicate<MetricFamily> test) {
         int position = 0;
         for (Group group : groups()) {

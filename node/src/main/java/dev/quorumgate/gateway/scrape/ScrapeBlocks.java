@@ -7,7 +7,7 @@ import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.StateView;
 import java.util.function.Predicate;
 
-/** Divides the families of a view into blocks. Each block exists only while it is visited. */
+/** Splits the metric families of a state view into {@link ScrapeBlock}s. Each block exists only while it is visited. */
 final class ScrapeBlocks {
     private final StateView view;
     private final boolean isViewPartial;
@@ -19,15 +19,16 @@ final class ScrapeBlocks {
         this.cache = cache;
     }
 
-    /** Returns whether the family is exposed for any group of the view. */
+    /** Returns whether the family is exposed for any group in the state view. */
     boolean hasAny(FamilyIndexEntry family) {
         return !family.isWithheld() && !(isViewPartial && allMatch(family, family.type(), block -> false));
     }
 
     /**
-     * Visits the exposed blocks of a family in the order of the scrape, until one fails the test.
+     * Returns whether all exposed blocks of a family match the predicate. Visits the blocks in scrape order, and stops
+     * at the first mismatch.
      *
-     * @param type the exposed type
+     * @param type the metric type to expose
      */
     boolean allMatch(FamilyIndexEntry family, MetricType type, Predicate<ScrapeBlock> test) {
         for (FamilyIndexEntry.Holders holders : family.exposed()) {

@@ -10,17 +10,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps rendered blocks for later scrapes, within a budget. Scrapes take one piece at a time, so everything can be dropped at any moment,
- * however slow their clients are. Thread-safe.
+ * Caches rendered {@link ScrapeBlock}s for later scrapes, within a memory budget. Scrapes fetch one chunk at a time, so
+ * the whole cache can be freed at any moment, however slow the clients are. Thread-safe.
  *
- * <p>A full cache takes no more, and evicts nothing that is valid. Each scrape reads all blocks in the same order, so the least recently
- * used one is the next one that is needed.
+ * <p>A full cache rejects new entries instead of evicting valid ones. Every scrape reads all blocks in the same order,
+ * so the least recently used block is the next one needed.
  */
 public final class ScrapeCache {
-    /** The estimated size of the objects of an entry without pieces. */
+    /** The estimated heap size of a cache entry without chunks. */
     private static final int ENTRY_BYTES = 192;
 
-    /** A form is dropped when this number of scrapes have not asked for it. */
+    /** The number of scrapes after which an unused combination of encoding and compression is evicted. */
     static final int UNUSED_SCRAPES_MAX = 100;
 
     private final long budget;
@@ -30,42 +30,42 @@ public final class ScrapeCache {
     private long bytes;
     private long scrapes;
 
-    /** An encoding with a compression. */
+    /** A combination of exposition encoding and compression. Each combination is cached separately. */
     record Form(ExpositionFormat.Encoding encoding, Compression compression) {}
 
-    /** Creates a cache of at most this number of bytes. */
+    /** Creates a cache that uses at most {@code budget} bytes. */
     public ScrapeCache(long budget) {
         this.budget = budget;
         this.limit = budget;
     }
 
-    /** Returns the estimated size on the heap. */
+    /** Returns the estimated heap size of the cache. */
     public synchronized long bytes() {
         return bytes;
     }
 
-    /** Lets the cache grow by at most this number of bytes from now on. */
+    /** Limits further growth of the cache to the given number of bytes, within the overall budget. */
     public synchronized void limitGrowth(long room) {
         limit = Math.min(budget, bytes + room);
     }
 
-    /** Drops everything, and keeps nothing until {@link #limitGrowth} allows it. */
+    /** Evicts all entries, and suspends caching until {@link #limitGrowth} is called. */
     public synchronized void giveWay() {
         entries.values().forEach(Entry::drop);
         entries = new HashMap<>();
         limit = 0;
     }
 
-    /** Records that a scrape begins, and returns its number. */
+    /** Records the start of a scrape, and returns its sequence number. */
     synchronized long begin(Form form) {
         lastScrapeOfForm.put(form, ++scrapes);
         return scrapes;
     }
 
     /**
-     * Drops what is no longer needed, after a complete scrape.
+     * Evicts unused cache entries after a scrape has completed.
      *
-     * @param isOfAllGroups whether it has used each block that exists
+     * @param isOfAllGroups true if the scrape was unfiltered, and so has visited every existing block
      */
     synchronized void sweep(long scrape, boolean isOfAllGroups) {
         long recent = scrapes - UNUSED_SCRAPES_MAX;
@@ -81,17 +81,17 @@ public final class ScrapeCache {
         }
     }
 
-    /** Returns an entry that keeps no pieces. */
+    /** Returns a placeholder entry that is not in the cache and stores no chunks. */
     Entry none() {
         return new Entry(0);
     }
 
     /**
-     * Returns the entry for a leaf of the index of names. The leaf stays the same when its groups get new values, so an entry for other values
-     * is replaced.
+     * Returns the cache entry for a leaf of the metric name index. A leaf stays the same when only its groups' values
+     * change, so an entry with outdated values is replaced.
      *
-     * @param version equal versions have equal values
-     * @param fingerprint of the values; only needed for a new version
+     * @param version the state version; equal versions imply equal values
+     * @param fingerprint computes a hash of the values; called only for a new version
      */
     Entry entryFor(Leaf<?, ?> leaf, long version, LongSupplier fingerprint) {
         synchronized (this) {
@@ -113,7 +113,7 @@ public final class ScrapeCache {
             Entry outdated = entry;
             entry = new Entry(fingerprint);
             if (outdated != null) {
-                entry.hasForeignLabels = outdated.hasForeignLabels; // other labels would have replaced the leaf
+                entry.hasForeignLabels = outdated.hasForeignLabels; // a label change would have replaced the leaf
                 outdated.drop();
                 entries.remove(leaf);
             }
@@ -128,7 +128,7 @@ public final class ScrapeCache {
         return entry;
     }
 
-    /** The first pieces of a block in one form. */
+    /** The cached chunks of a block, for one encoding and compression. May hold only a prefix of the block. */
     private static final class Pieces {
         private final Form form;
         private final List<EncodedChunk> list = new ArrayList<>(1);
@@ -143,7 +143,10 @@ public final class ScrapeCache {
         }
     }
 
-    /** What is known about one version of a block. The lock of the cache guards the fields that are not volatile. */
+    /**
+     * The cached chunks and properties of one version of a {@link ScrapeBlock}. The cache's lock guards the
+     * non-volatile fields.
+     */
     final class Entry {
         volatile @Nullable Boolean hasForeignLabels;
         volatile @Nullable Boolean isAllowedInOpenMetrics;
@@ -160,7 +163,7 @@ public final class ScrapeCache {
             this.fingerprint = fingerprint;
         }
 
-        /** Returns a piece by its position in the block; null if it is not kept. */
+        /** Returns the chunk at the given position in the block, or null if it is not cached. */
         @Nullable
         EncodedChunk piece(Form form, int position) {
             synchronized (ScrapeCache.this) {
@@ -169,7 +172,7 @@ public final class ScrapeCache {
             }
         }
 
-        /** Returns whether the block is known to consist of this number of pieces. */
+        /** Returns whether the block is known to consist of exactly {@code count} chunks. */
         boolean endsAfter(Form form, int count) {
             synchronized (ScrapeCache.this) {
                 Pieces pieces = find(form);
@@ -177,7 +180,7 @@ public final class ScrapeCache {
             }
         }
 
-        /** Keeps a piece, if there is room and all pieces before it are kept. */
+        /** Caches a chunk if it fits within the memory limit and all preceding chunks of the block are cached. */
         void keep(Form form, int position, EncodedChunk piece) {
             synchronized (ScrapeCache.this) {
                 Pieces known = find(form);
@@ -185,7 +188,8 @@ public final class ScrapeCache {
                 int count = pieces.list.size();
                 long more = piece.heapBytes()
                         - (position < count ? pieces.list.get(position).heapBytes() : 0);
-                // Prometheus asks for compression, and plain text is ten times as large. It must leave room.
+                // Uncompressed text is ten times as large, and must leave space for the compressed chunks that
+                // Prometheus requests.
                 long most = form.compression == Compression.IDENTITY ? Math.min(limit, budget / 2) : limit;
                 if (!isKept || position > count || bytes + more > most) {
                     return;
@@ -202,7 +206,7 @@ public final class ScrapeCache {
             }
         }
 
-        /** Records that the block consists of this number of pieces. */
+        /** Marks the block as completely cached, if all of its {@code count} chunks are in the cache. */
         void end(Form form, int count) {
             synchronized (ScrapeCache.this) {
                 Pieces pieces = find(form);

@@ -4,18 +4,18 @@ import dev.quorumgate.metrics.format.ByteBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes an answer to its sink while it is rendered, in parts of a fixed maximum size. It takes the parts of blocks from the cache, and offers
- * new ones to it. For one thread.
+ * Streams a scrape response to a {@link ResponseSink} as it is rendered, in chunks of a fixed maximum size. Reuses the
+ * cached chunks of each block, and offers newly rendered chunks to the cache. Not thread-safe.
  */
 final class ScrapeOutput {
-    /** The size of a part in bytes. Deflate looks back no further, so larger parts would hardly compress better. */
+    /** The maximum chunk size in bytes. It equals the deflate window, so larger chunks would hardly compress better. */
     static final int PART_BYTES = 32 << 10;
 
     private final ResponseSink sink;
     private final ScrapeCache.Form form;
     private final ByteBuilder buffer = ByteBuilder.draining(PART_BYTES, this::send);
 
-    /** The entry of the block that is being rendered. */
+    /** The cache entry of the block being rendered, or null between blocks. */
     private ScrapeCache.@Nullable Entry block;
 
     private int rendered;
@@ -26,15 +26,16 @@ final class ScrapeOutput {
         this.form = form;
     }
 
-    /** Returns the place to which everything is rendered. */
+    /** Returns the buffer into which the response is rendered. */
     ByteBuilder buffer() {
         return buffer;
     }
 
     /**
-     * Sends a block. If the cache lacks a piece, the block is rendered from its beginning, and the parts that were sent already are skipped.
+     * Sends a block, from the cache if possible. On a cache miss, renders the block from its start, and skips the
+     * chunks that were already sent.
      *
-     * @param render appends the block to the {@link #buffer}, always in the same way
+     * @param render appends the block to the {@link #buffer}; must be deterministic
      */
     void sendBlock(ScrapeCache.Entry entry, Runnable render) {
         buffer.drain();

@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.write.TextEncoder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Writes one of the text formats. */
+/** Writes metric families in the Prometheus text format or in OpenMetrics. */
 record TextWriter(ByteBuilder out, TextDialect dialect) implements FamilyWriter {
     @Override
     public Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength) {
@@ -22,6 +22,6 @@ record TextWriter(ByteBuilder out, TextDialect dialect) implements FamilyWriter 
 
     @Override
     public void endFamily() {
-        // this format has nothing there
+        // The text formats have no family trailer.
     }
 }

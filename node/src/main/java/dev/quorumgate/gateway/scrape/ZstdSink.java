@@ -10,7 +10,7 @@ import java.io.OutputStream;
  * <p>Source: RFC 8878, 3.1.
  */
 final class ZstdSink extends CompressingSink {
-    /** A fast level: the text repeats itself so much that higher levels gain little. */
+    /** A fast compression level. Scrape output is so repetitive that higher levels save little. */
     private static final int LEVEL = 1;
 
     private final ZstdCompressCtx compressor = new ZstdCompressCtx().setLevel(LEVEL);
@@ -32,7 +32,7 @@ final class ZstdSink extends CompressingSink {
         hasFrame = true;
     }
 
-    /** A stream needs at least one frame, also if it has no content. */
+    /** Completes the stream, adding an empty frame if nothing was written, because zstd requires at least one frame. */
     @Override
     void finish() {
         super.finish();

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** The alarms of a node and its disk space, as metrics that are read for each scrape. */
+/** Exposes a node's alarms and disk space as gauges that are read on each scrape. */
 final class AlarmMetrics {
     private final PrometheusRegistry registry;
 

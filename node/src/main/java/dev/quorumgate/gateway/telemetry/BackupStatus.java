@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The state of the scheduled backups of a node.
+ * The status of a node's scheduled backups.
  *
- * @param newest the file of its newest backup; empty if there is none
- * @param problem why it takes no backups at present
+ * @param newest the newest backup file, or empty if there is none
+ * @param problem why the node currently cannot take backups, or empty if it can
  */
 public record BackupStatus(Path directory, Duration interval, Optional<Path> newest, Optional<String> problem) {}

@@ -7,22 +7,25 @@ import java.util.Locale;
 import java.util.Properties;
 
 /**
- * The origin of this program, and its platform.
+ * The version and source revision of this build, and the platform on which it runs.
  *
- * @param version version of Quorumgate
- * @param branch branch of the build, or {@code unknown}
- * @param revision commit of the build, or {@code unknown}
+ * @param version the Quorumgate version
+ * @param branch the Git branch, or {@code unknown}
+ * @param revision the Git commit, or {@code unknown}
  */
 public record BuildInfo(String version, String branch, String revision) {
-    /** The value for the user and the time of the build. They are not recorded, so that two builds of a commit are equal. */
+    /**
+     * The placeholder for missing build information. The build user and time are never recorded, so that builds are
+     * reproducible.
+     */
     public static final String UNKNOWN = "unknown";
 
-    /** Creates build information with a version and nothing else. */
+    /** Creates build information with an unknown branch and revision. */
     public BuildInfo(String version) {
         this(version, UNKNOWN, UNKNOWN);
     }
 
-    /** Reads the file that the build has written to the JAR. */
+    /** Loads the build information from the properties file in the JAR. */
     public static BuildInfo load() {
         try (InputStream in = BuildInfo.class.getResourceAsStream("/quorumgate-build.properties")) {
             Properties properties = new Properties();
@@ -60,12 +63,14 @@ public record BuildInfo(String version, String branch, String revision) {
                         .orElse("");
     }
 
-    /** Returns the operating system by its name in Go, such as {@code linux}, because existing queries use it. */
+    /**
+     * Returns Go's name for the operating system, such as {@code linux}, because existing queries rely on that name.
+     */
     public String operatingSystem() {
         return System.getProperty("os.name").toLowerCase(Locale.ROOT).replace(" ", "");
     }
 
-    /** Returns the architecture by its name in Go, such as {@code amd64} or {@code arm64}. */
+    /** Returns Go's name for the CPU architecture, such as {@code amd64} or {@code arm64}. */
     public String architecture() {
         String name = System.getProperty("os.arch");
         return name.equals("aarch64") ? "arm64" : name;

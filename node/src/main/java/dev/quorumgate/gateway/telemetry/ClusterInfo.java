@@ -11,16 +11,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What a node knows of its cluster.
+ * Provides a node's current information about its cluster.
  *
- * @param id of the cluster; empty while a joining node does not know it
- * @param isSingleNode whether this node is alone, and no other machine could be a member with it
- * @param initial members, shown while the configuration in the log is not known
- * @param status of replication, as the node knows it by itself; empty while it starts
- * @param statistics of replication; empty while it starts
- * @param report the report of this node about itself
- * @param pushesRefused whether pushes are refused because a disk is full, as far as the node knows
- * @param survey asks all members for their reports and refused pushes, within a second; does not fail
+ * @param id the cluster ID, or an empty string while a joining node does not know it
+ * @param isSingleNode true if this is a standalone node that no other machine can join
+ * @param initial the members to show until the configuration in the Raft log is known
+ * @param status the local Raft status, or empty during startup
+ * @param statistics the replication statistics, or empty during startup
+ * @param report this node's status report
+ * @param pushesRefused true if, as far as this node knows, pushes are rejected because a disk is full
+ * @param survey collects the status reports and refused pushes of all members within a second; never fails
  */
 public record ClusterInfo(
         Supplier<String> id,

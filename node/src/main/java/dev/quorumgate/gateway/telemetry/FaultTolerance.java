@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The number of further failures that a cluster tolerates, from the data of its leader. {@code quorumgate status} asks the other
- * members as well.
+ * Computes how many more failures the cluster can tolerate, using only the leader's data. In contrast,
+ * {@code quorumgate status} also queries the other members.
  */
 final class FaultTolerance {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
@@ -19,8 +19,8 @@ final class FaultTolerance {
     private FaultTolerance() {}
 
     /**
-     * Returns how many more voters may fail. The number is negative if the majority is lost, and empty on a node that does not
-     * lead.
+     * Returns how many more voters may fail before quorum is lost. The result is negative if quorum is already lost,
+     * and empty if this node is not the leader.
      */
     static Optional<Double> of(RaftStatus status, List<Follower> followers) {
         if (status.role() != RaftStatus.Role.LEADER) {

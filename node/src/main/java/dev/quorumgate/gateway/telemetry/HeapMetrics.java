@@ -6,7 +6,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 
-/** The metrics of what holds the heap, and of the pushes that wait for room in it. */
+/** Exposes the heap usage and budget of each component, and the number of pushes that are waiting for memory. */
 final class HeapMetrics {
     private HeapMetrics() {}
 

@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The metrics of jobs with a problem. Their label is not {@code job}, so that queries for the metrics of a job find nothing new. */
+/**
+ * Exposes metrics about overdue and failing jobs. They use the label {@code pushed_job} instead of {@code job}, so that
+ * queries for a job's own metrics do not match them.
+ */
 final class JobMetrics implements MultiCollector {
     private static final String JOB = "pushed_job";
 

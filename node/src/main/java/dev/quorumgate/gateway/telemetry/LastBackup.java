@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time of the last backup that this node has sent or written completely. A file in the data directory keeps it across restarts. It is not
- * replicated, because a node can be backed up without a majority. The alerts take the newest time of all nodes. Thread-safe.
+ * Tracks the time of the last backup that this node has completely sent or written. The time is persisted in the data
+ * directory. It is not replicated, because a node can be backed up without a quorum; alerts use the newest time across
+ * all nodes. Thread-safe.
  */
 public final class LastBackup {
     private static final Logger logger = LoggerFactory.getLogger(LastBackup.class);
@@ -27,14 +28,20 @@ public final class LastBackup {
     private final Clock clock;
     private volatile Optional<Instant> time;
 
-    /** Reads the time from the data directory. The node works without it, so a damaged file is only logged. */
+    /**
+     * Loads the last backup time from the data directory. A corrupt file is only logged, because the node can run
+     * without it.
+     */
     public LastBackup(Path storage, Clock clock) {
         this.file = DataLayout.lastBackup(storage);
         this.clock = clock;
         this.time = read(file);
     }
 
-    /** Returns a source that records the start of each complete backup. Later pushes may be missing from the backup. */
+    /**
+     * Wraps a backup source so that each successful backup is recorded. Records the start time, because later pushes
+     * may be missing from the backup.
+     */
     public BackupSource recording(BackupSource source) {
         return (out, allowStale) -> {
             Instant begun = clock.instant();
@@ -49,7 +56,10 @@ public final class LastBackup {
         return time;
     }
 
-    /** Records a complete backup. It does not fail, because a node with a full disk must still deliver backups. */
+    /**
+     * Records the start time of a successful backup. Write errors are only logged, because a node with a full disk must
+     * still serve backups.
+     */
     public synchronized void record(Instant begun) {
         time = Optional.of(begun);
         try {

@@ -10,7 +10,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The metrics that a node has only while it knows no leader. They show which members are missing. */
+/** Exposes which members are unreachable. These metrics are present only while the node has no known leader. */
 final class LeaderlessMetrics {
     private LeaderlessMetrics() {}
 

@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The limits on stored groups and series, from the flags and from the rules, and how much of each is used. */
+/** Exposes the limits that flags and rules set on stored groups and series, and the usage of each limit. */
 final class LimitMetrics {
     private final PrometheusRegistry registry;
     private final Supplier<StateView> latest;
     private final StoreLimits ofFlags;
 
-    /** {@code rule} and {@code match} are empty for the limit of a flag. */
+    /** A group or series limit and its usage. {@code rule} and {@code match} are empty if a flag sets the limit. */
     private record Limit(String rule, String match, String name, long used, long max) {}
 
     LimitMetrics(PrometheusRegistry registry, Supplier<StateView> latest, StoreLimits ofFlags) {

@@ -28,7 +28,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Converts snapshots of the metrics library to metric families, so that one encoder writes all of them. */
+/**
+ * Converts snapshots from the Prometheus client library to {@link MetricFamily}, so that the same encoder writes node
+ * metrics and pushed metrics.
+ */
 final class MetricSnapshotConverter {
     private final Optional<Label> instance;
 
@@ -36,7 +39,7 @@ final class MetricSnapshotConverter {
         this.instance = instance;
     }
 
-    /** Returns the families that have metrics, in no particular order. */
+    /** Converts the non-empty snapshots to metric families, in no particular order. */
     List<MetricFamily> of(MetricSnapshots snapshots) {
         List<MetricFamily> families = new ArrayList<>();
         for (MetricSnapshot snapshot : snapshots) {
@@ -47,7 +50,7 @@ final class MetricSnapshotConverter {
         return families;
     }
 
-    /** Returns a gauge with one series. */
+    /** Builds a gauge family with a single series. */
     MetricFamily gauge(String name, String help, double value, Label... labels) {
         byte[] encoded = gauge(value).build().toByteArray();
         return new MetricFamily.Builder()

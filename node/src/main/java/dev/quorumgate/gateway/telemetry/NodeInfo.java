@@ -5,18 +5,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Data of a node that does not change while it runs.
+ * Information about a node that does not change while it runs.
  *
- * @param buildInfo build information
- * @param flags current values by names without dashes
- * @param flagsOfTheOriginal those flags that the Pushgateway has as well
+ * @param flags the effective flag values, by flag name without the leading dashes
+ * @param flagsOfTheOriginal the subset of the flags that the Pushgateway also has
  */
 public record NodeInfo(
         BuildInfo buildInfo,
         SortedMap<String, String> flags,
         SortedMap<String, String> flagsOfTheOriginal,
         Instant startedAt) {
-    /** Returns the build information with the keys of the Pushgateway. */
+    /** Returns the build information under the keys that the Pushgateway uses. */
     public SortedMap<String, String> build() {
         SortedMap<String, String> build = new TreeMap<>();
         build.put("branch", buildInfo.branch());

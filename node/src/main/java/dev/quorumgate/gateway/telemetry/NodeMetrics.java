@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The metrics of a node about itself. Those of the Pushgateway have the same names, labels and HELP texts, with {@code jvm_*}
- * instead of {@code go_*}. Thread-safe.
+ * The registry of a node's own metrics. Metrics that the Pushgateway also has keep their names, labels and HELP
+ * strings, except that {@code jvm_*} replaces {@code go_*}. Thread-safe.
  */
 public final class NodeMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -66,7 +66,8 @@ public final class NodeMetrics {
     /**
      * Creates the metrics of this node.
      *
-     * @param instance label for each metric, which distinguishes the nodes
+     * @param instance the value of the {@code instance} label that is added to every metric to distinguish nodes, or
+     *     empty for no label
      */
     public NodeMetrics(BuildInfo build, Optional<String> instance) {
         this.families = new MetricSnapshotConverter(instance.map(name -> new Label("instance", name)));
@@ -111,7 +112,7 @@ public final class NodeMetrics {
                 .register(registry);
     }
 
-    /** Adds the state and the counters of replication, as soon as they exist. */
+    /** Registers the Raft status and replication metrics, which are absent until replication has started. */
     public void showReplication(
             Supplier<Optional<RaftStatus>> status, Supplier<Optional<ReplicationStatistics>> statistics) {
         new ReplicationMetrics(registry, statistics).register();
@@ -161,17 +162,17 @@ public final class NodeMetrics {
                 .register(registry);
     }
 
-    /** Adds which members answer this node while it knows no leader. */
+    /** Registers metrics that show which members respond to this node while it has no known leader. */
     public void showContacts(NodeId self, Supplier<Optional<RaftStatus>> status, MemberReports reports) {
         LeaderlessMetrics.register(registry, self, status, reports);
     }
 
-    /** Adds the alarms, and the disk space once it is known. */
+    /** Registers the alarm and disk space metrics. Disk space is absent until it has been measured. */
     public void showAlarms(Supplier<List<Alarm>> alarms, Supplier<Optional<NodeReport.Disk>> disk) {
         new AlarmMetrics(registry).register(alarms, disk);
     }
 
-    /** Adds the expiry times of certificates, by their use. */
+    /** Registers a gauge of certificate expiry times, labeled by each certificate's purpose. */
     public void showCertificates(Supplier<Map<String, Instant>> ends) {
         GaugeWithCallback.builder()
                 .name("quorumgate_certificate_expiry_timestamp_seconds")
@@ -182,7 +183,7 @@ public final class NodeMetrics {
                 .register(registry);
     }
 
-    /** Adds the size of the store. */
+    /** Registers gauges for the number of stored groups, series and families, and for the trash size. */
     public void showStore(Supplier<StateView> latest) {
         Supplier<Optional<StateView>> view = () -> Optional.of(latest.get());
         gauge(
@@ -217,7 +218,7 @@ public final class NodeMetrics {
                 now -> now.history().trash().bytes());
     }
 
-    /** Adds the limits of the flags and of the rules, and their use. */
+    /** Registers gauges for the limits that flags and rules set, and for their usage. */
     public void showLimits(Supplier<StateView> latest, StoreLimits ofFlags) {
         new LimitMetrics(registry, latest, ofFlags).register();
     }
@@ -238,7 +239,11 @@ public final class NodeMetrics {
                 time -> time.toEpochMilli() / 1e3);
     }
 
-    /** Adds the state of the scheduled backups; empty if they are off. */
+    /**
+     * Registers the metrics of scheduled backups.
+     *
+     * @param status supplies the backup status, or empty if scheduled backups are disabled
+     */
     public void showScheduledBackups(Supplier<Optional<BackupStatus>> status) {
         gauge(
                 "quorumgate_backup_interval_seconds",
@@ -260,27 +265,38 @@ public final class NodeMetrics {
         return new RuleMetrics(registry, latest, quota);
     }
 
-    /** Adds the number and the size of the stored OTLP senders. */
+    /** Registers gauges for the number and size of the stored OTLP senders. */
     public void showSenders(Supplier<StateView> latest, LongSupplier bytesMax) {
         exports.showSenders(() -> latest.get().history().senders(), bytesMax);
     }
 
-    /** Counts the points of an export. The refused ones include the forgotten ones. */
+    /**
+     * Counts the data points of an OTLP export.
+     *
+     * @param refused the number of rejected points, including {@code forgotten}
+     * @param forgotten the number of points that were not added because their sender may already have been counted
+     */
     public void countPoints(long all, long refused, long forgotten) {
         exports.count(all, refused, forgotten);
     }
 
-    /** Adds the jobs that are overdue or failing. */
+    /** Registers the metrics about overdue and failing jobs. */
     public void showJobs(Supplier<JobProblems> problems) {
         registry.register(new JobMetrics(problems));
     }
 
-    /** Returns only the metrics about jobs. They are the same on all nodes, so they have no label of this one. */
+    /**
+     * Returns only the metrics about jobs. They are the same on all nodes, so they omit this node's {@code instance}
+     * label.
+     */
     public static List<MetricFamily> ofJobs(JobEvaluator judge) {
         return new MetricSnapshotConverter(Optional.empty()).of(new JobMetrics(() -> JobProblems.of(judge)).collect());
     }
 
-    /** Counts an answered request. {@code handler} is a name of the Pushgateway, {@code method} may be in any case. */
+    /**
+     * Counts a completed HTTP request. {@code handler} is a Pushgateway-style handler label, and {@code method} is
+     * case-insensitive.
+     */
     public void countRequest(int code, String handler, String method) {
         requests.labelValues(Integer.toString(code), handler, lowerCase(method)).inc();
     }
@@ -309,7 +325,7 @@ public final class NodeMetrics {
         scrapeWait.observe(seconds);
     }
 
-    /** Records the time of a written scrape, and the number of families that were left out. */
+    /** Records how long a scrape response took to write, and how many families it omitted. */
     public void observeScrapeWrite(double seconds, int hiddenFamilies) {
         scrapeWrite.observe(seconds);
         hiddenFamilyCount.inc(hiddenFamilies);
@@ -320,7 +336,7 @@ public final class NodeMetrics {
         return families.of(registry.scrape());
     }
 
-    /** Returns the metric that tells whether a scrape was confirmed by a majority. */
+    /** Builds the gauge that reports whether a scrape may be stale because no quorum confirmed it. */
     public MetricFamily staleMark(boolean isStale) {
         return families.gauge(
                 "quorumgate_scrape_stale",
@@ -328,7 +344,7 @@ public final class NodeMetrics {
                 isStale ? 1 : 0);
     }
 
-    /** Returns the metric from which the alerts make the links to their runbooks. */
+    /** Builds the metric with the web UI's URL, from which alerts derive their runbook links. */
     public MetricFamily webInfo(String url) {
         return families.gauge(
                 "quorumgate_web_info",

@@ -7,7 +7,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The metrics of OTLP exports. Thread-safe. */
+/** Exposes metrics about OTLP data points and senders. Thread-safe. */
 final class OtlpMetrics {
     private final PrometheusRegistry registry;
     private final Counter points;
@@ -20,10 +20,15 @@ final class OtlpMetrics {
                         "Data points in successful OTLP export requests to this node: accepted, refused, or forgotten (not added, because their sender may already have been counted).")
                 .labelNames("result")
                 .register(registry);
-        count(0, 0, 0); // so that an alert notices the first one
+        count(0, 0, 0); // start at 0, so that alerts detect the first increment
     }
 
-    /** @param refused includes the forgotten ones */
+    /**
+     * Counts the data points of an OTLP export.
+     *
+     * @param refused the number of rejected points, including {@code forgotten}
+     * @param forgotten the number of points that were not added because their sender may already have been counted
+     */
     void count(long all, long refused, long forgotten) {
         points.labelValues("accepted").inc(all - refused);
         points.labelValues("refused").inc(refused - forgotten);

@@ -12,14 +12,18 @@ import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * A summary by HTTP method, with the quantiles of the last ten minutes as in the Pushgateway. They are accurate to 1 % of their value. The
- * summary of the metrics library sorts its observations, which took a twentieth of the processor time of a push. Thread-safe.
+ * A summary metric by HTTP method, with quantiles over the last ten minutes as in the Pushgateway. The quantiles are
+ * accurate to 1% of their value. The Prometheus client library's summary is avoided because it sorts its observations,
+ * which costs 5% of a push's CPU time. Thread-safe.
  */
 final class PushSummary implements Collector {
     private static final double[] QUANTILES = {0.1, 0.5, 0.9};
     private static final int SIGNIFICANT_DIGITS = 2;
 
-    /** A client can announce any size, and a histogram grows with its highest value. */
+    /**
+     * Caps recorded values, because a client can declare any request size, and a histogram's memory grows with its
+     * highest value.
+     */
     private static final long STEPS_MAX = 1L << 40;
 
     private static final int PERIODS = 5;
@@ -31,7 +35,12 @@ final class PushSummary implements Collector {
     private final LongSupplier nanoTime;
     private final Map<String, Series> byMethod = new HashMap<>();
 
-    /** @param stepsPerUnit how many of the whole numbers that are observed make up one exposed unit */
+    /**
+     * Creates an empty summary.
+     *
+     * @param stepsPerUnit the divisor that converts observed values to the exposed unit, such as 1e9 for nanoseconds to
+     *     seconds
+     */
     PushSummary(String name, String help, double stepsPerUnit, LongSupplier nanoTime) {
         this.name = name;
         this.help = help;

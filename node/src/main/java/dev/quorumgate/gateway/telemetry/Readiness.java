@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Whether this node is ready for requests, by its own knowledge. The code that starts and stops the node sets it.
- * Its calls may overlap, so the last step of a start does not take back a stop.
+ * Tracks whether this node is ready and healthy, based only on local state. The startup and shutdown code update the
+ * state. Their calls may overlap, so completing startup never overrides a shutdown.
  */
 public final class Readiness {
     private static final String DRAINED =
@@ -27,17 +27,21 @@ public final class Readiness {
         unreadyBecause = Optional.empty();
     }
 
-    /** Sets the node to not ready, until another call changes that. */
+    /** Marks the node as not ready, until {@link #ready} is called. */
     public void unready(String reason) {
         unreadyBecause = Optional.of(reason);
     }
 
-    /** Adds a reason that is read each time; empty while the node is ready. */
+    /**
+     * Sets an additional readiness check, which is evaluated on every query.
+     *
+     * @param reason supplies the reason why the node is not ready, or empty if it is ready
+     */
     public void askAlso(Supplier<Optional<String>> reason) {
         objection = reason;
     }
 
-    /** Sets the node to not ready as long as an operator wants. Returns the previous value. */
+    /** Sets whether an operator has drained the node, which makes it not ready. Returns the previous value. */
     public boolean setDrained(boolean drained) {
         return isDrained.getAndSet(drained);
     }
@@ -50,12 +54,17 @@ public final class Readiness {
         return stopPermission;
     }
 
-    /** To the other members, a node that is shutting down is like one that has the permission. */
+    /**
+     * Returns the state of this node's permission to stop, as reported to other members. A node that is already
+     * shutting down counts as permitted.
+     */
     public StopState stopState() {
         return stoppingBecause.isPresent() || brokenBecause.isPresent() ? StopState.PERMITTED : stopPermission.state();
     }
 
-    /** Sets whether the node has yet to store the file of its Pushgateway, which other new members wait for. */
+    /**
+     * Sets whether the node has yet to import its Pushgateway persistence file. Other new members wait for the import.
+     */
     public void setTakingOver(boolean takingOver) {
         isTakingOver = takingOver;
     }
@@ -64,22 +73,24 @@ public final class Readiness {
         return isTakingOver;
     }
 
-    /** Sets the node to not ready for good. */
+    /** Marks the node as permanently not ready, because it is shutting down. */
     public void stopping(String reason) {
         stoppingBecause = Optional.of(reason);
     }
 
-    /** Sets the node to unhealthy for good, because the process is about to end. */
+    /** Marks the node as permanently unhealthy, because the process is about to exit. */
     public void unhealthy(String reason) {
         brokenBecause = Optional.of(reason);
     }
 
-    /** Adds a reason to be unhealthy that is read each time, and that a restart may not remove. */
+    /**
+     * Sets an additional health check, for problems that a restart may not fix. The check is evaluated on every query.
+     */
     public void askAboutHealth(Supplier<Optional<String>> reason) {
         clusterProblem = reason;
     }
 
-    /** Returns why the node is not ready; empty if it is ready. */
+    /** Returns why the node is not ready, or empty if it is ready. */
     public Optional<String> unreadyBecause() {
         return brokenBecause
                 .or(() -> stoppingBecause)
@@ -88,14 +99,14 @@ public final class Readiness {
     }
 
     /**
-     * Returns why the node is unhealthy; empty if it is healthy. A lost majority is no reason, because an orchestrator would then
-     * kill the remaining nodes.
+     * Returns why the node is unhealthy, or empty if it is healthy. Loss of quorum does not count, because an
+     * orchestrator would then kill the remaining nodes.
      */
     public Optional<String> unhealthyBecause() {
         return brokenBecause.or(clusterProblem);
     }
 
-    /** Returns why this process has to end; empty if it works, whatever the state of the cluster. */
+    /** Returns why this process must exit, or empty if the process is working, regardless of the cluster's state. */
     public Optional<String> brokenBecause() {
         return brokenBecause;
     }

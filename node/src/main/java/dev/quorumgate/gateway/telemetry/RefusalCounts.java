@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts the pushes that this node has refused since its start, by job. The number of jobs is limited: a new job replaces the one
- * with the fewest refusals. Thread-safe.
+ * Counts the pushes that this node has rejected since startup, by job. The number of jobs is bounded: at the limit, a
+ * new job evicts the job with the lowest count. Thread-safe.
  */
 public final class RefusalCounts {
     private static final int JOBS_MAX = 1000;
@@ -16,9 +16,9 @@ public final class RefusalCounts {
     private final Map<String, Entry> byJob = new HashMap<>();
 
     /**
-     * The refusals of a job.
+     * The number of rejected pushes of one job.
      *
-     * @param lastReason beginning of the last reason
+     * @param lastReason the most recent rejection reason, possibly truncated
      */
     public record Entry(String job, long refused, String lastReason) {}
 
@@ -33,7 +33,7 @@ public final class RefusalCounts {
         byJob.put(job, new Entry(job, before == null ? 1 : before.refused + 1, cut));
     }
 
-    /** Returns the jobs with the most refusals, in descending order. */
+    /** Returns the jobs with the most rejected pushes, in descending order. */
     public synchronized List<Entry> top(int limit) {
         return byJob.values().stream()
                 .sorted(Comparator.comparingLong(Entry::refused).reversed().thenComparing(Entry::job))

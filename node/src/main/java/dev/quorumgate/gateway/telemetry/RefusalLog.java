@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The pushes that this node has refused most recently, in memory. A client that repeats its mistake takes one place, and a job only a few, so that
- * one broken job does not hide the others. Thread-safe.
+ * A bounded in-memory log of the pushes that this node has rejected most recently. Repetitions of an error share one
+ * entry, and the entries per job are limited, so that one broken job does not hide the others. Thread-safe.
  */
 public final class RefusalLog {
     private static final int FORBIDDEN = 403;
@@ -18,7 +18,7 @@ public final class RefusalLog {
 
     private final RefusalCounts tally = new RefusalCounts();
 
-    /** The oldest one first. */
+    /** The rejected pushes, oldest first. */
     private final List<RefusedPush> entries = new ArrayList<>();
 
     public synchronized void add(RefusedPush push) {
@@ -44,12 +44,15 @@ public final class RefusalLog {
         return List.copyOf(entries);
     }
 
-    /** Returns the numbers since the start of the node. */
+    /** Returns the number of rejected pushes per job since startup. */
     public RefusalCounts tally() {
         return tally;
     }
 
-    /** Any user can cause a 403, and an outage refuses the pushes of all jobs. Neither must displace the mistakes of some. */
+    /**
+     * Returns the priority of an entry; lower priorities are evicted first. Any user can cause a 403, and an outage
+     * affects all jobs, so neither should evict the errors of individual jobs.
+     */
     private static int weight(RefusedPush push) {
         return push.isFinal() && push.status() != FORBIDDEN ? 1 : 0;
     }

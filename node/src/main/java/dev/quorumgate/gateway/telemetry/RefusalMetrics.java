@@ -9,13 +9,16 @@ import java.util.Set;
 
 /** Counts pushes that were not stored. Thread-safe. */
 final class RefusalMetrics {
-    /** The retries of a load balancer follow within seconds, so the latest pushes are enough. */
+    /**
+     * The number of recent pushes that are tracked to detect retries. A load balancer retries within seconds, so older
+     * pushes are not needed.
+     */
     static final int REMEMBERED_MAX = 10_000;
 
     private final Counter refused;
     private final Counter overLimit;
 
-    /** Hashes of the latest pushes that were refused as unavailable, oldest first. */
+    /** The hashes of the most recent pushes that were rejected as unavailable, oldest first. */
     private final Set<Long> unavailable = new LinkedHashSet<>();
 
     RefusalMetrics(PrometheusRegistry registry) {
@@ -25,7 +28,7 @@ final class RefusalMetrics {
                         + " the same Idempotency-Key once.")
                 .labelNames("reason")
                 .register(registry);
-        // An alert can notice the first refusal only if the counter existed with 0 before.
+        // An alert detects the first rejection only if the counter already exists with the value 0.
         for (RefusalReason reason : RefusalReason.values()) {
             refused.initLabelValues(reason.label());
         }
@@ -37,7 +40,7 @@ final class RefusalMetrics {
     }
 
     void count(RefusalReason reason, String path, String idempotencyKey) {
-        // HAProxy gives each push a key, and repeats the push on the same node if no other one is left.
+        // HAProxy adds an idempotency key to each push, and retries on the same node if no other node is left.
         if (reason == RefusalReason.UNAVAILABLE && !idempotencyKey.isEmpty() && isRepeated(path, idempotencyKey)) {
             return;
         }

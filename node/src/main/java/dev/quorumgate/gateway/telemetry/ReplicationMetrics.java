@@ -16,7 +16,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The counters of replication as metrics that are read for each scrape. There are none before replication has started. */
+/**
+ * Exposes the replication statistics as metrics that are read on each scrape. The metrics are absent until replication
+ * has started.
+ */
 final class ReplicationMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MILLIS_PER_SECOND = 1e3;
@@ -101,7 +104,7 @@ final class ReplicationMetrics {
                 .callback(callback -> statistics
                         .get()
                         .ifPresent(now -> now.followers().stream()
-                                // Two members have the same name while one replaces the other. One of them is used.
+                                // During a replacement, two members have the same name. Report only one of them.
                                 .collect(toMap(
                                         each -> NodeId.of(each.getPeerId()).name(),
                                         Function.identity(),

@@ -9,7 +9,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Supplier;
 
-/** The metrics of expiry and idempotency keys. */
+/** Exposes the number of expired groups and series, and the time window for idempotency keys. */
 public final class RuleMetrics {
     private final Counter expired;
     private final Counter expiredSeries;
@@ -36,7 +36,7 @@ public final class RuleMetrics {
                 .register(registry);
     }
 
-    /** Counts the effect of one step of a command of the leader. */
+    /** Counts the groups or series that one step of the leader's expiry command has removed. */
     public void countExpired(Command step, Outcome outcome) {
         Outcome effect = Outcome.Unfinished.effectOf(outcome);
         if (effect instanceof Outcome.Accepted accepted) {

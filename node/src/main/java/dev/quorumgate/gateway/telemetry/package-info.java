@@ -1,4 +1,4 @@
-/** The metrics of the node, and its readiness. Start at {@link dev.quorumgate.gateway.telemetry.NodeMetrics}. */
+/** The node's own metrics and its readiness state. Start at {@link dev.quorumgate.gateway.telemetry.NodeMetrics}. */
 @NullMarked
 package dev.quorumgate.gateway.telemetry;
 

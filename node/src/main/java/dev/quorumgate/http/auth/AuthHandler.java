@@ -16,7 +16,10 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
-/** Runs before every request, also one without a route: asks the {@link RequestAuthenticator}, and sets the configured headers. */
+/**
+ * Authenticates requests with the {@link RequestAuthenticator}, and sets the configured response headers. Runs before
+ * every request, even if no route matches.
+ */
 public final class AuthHandler implements Handler {
     private static final String EARLY = Early.class.getName();
 
@@ -37,7 +40,10 @@ public final class AuthHandler implements Handler {
                 : Set.of();
     }
 
-    /** Decides about a request before it reaches Javalin, and returns whether it is admitted. {@link #handle} follows that decision. */
+    /**
+     * Authenticates a request before it reaches Javalin, and returns whether it is admitted. {@link #handle} later
+     * applies the same decision.
+     */
     public CompletableFuture<Boolean> decideEarly(Request request) {
         CompletableFuture<RequestAuthenticator.Decision> decision = decide(request);
         request.setAttribute(EARLY, new Early(decision));
@@ -63,12 +69,15 @@ public final class AuthHandler implements Handler {
         if (decision.isDone()) {
             follow(decision.join(), ctx);
         } else {
-            // On a thread of the pool: the threads that check passwords must not go on to the route.
+            // Continue on the request pool, because the password verifier's threads must not run the route.
             ctx.future(() -> decision.thenAcceptAsync(known -> follow(known, ctx), Requests.pool(ctx)));
         }
     }
 
-    /** Only in this spelling: other paths that decode to the same route need a password. */
+    /**
+     * Returns whether the request is a health check that needs no authentication. The raw path must match exactly;
+     * other encodings of the same route are not exempt.
+     */
     private boolean isPublic(Context ctx) {
         return publicPaths.contains(Requests.rawPath(ctx)) && ctx.method().equals(HandlerType.GET);
     }
@@ -85,7 +94,7 @@ public final class AuthHandler implements Handler {
         }
     }
 
-    /** The certificate that the client has presented, whether it was verified or not. */
+    /** Returns the certificate that the client presented, whether or not it was verified. */
     static Optional<X509Certificate> clientCertificate(Request request) {
         EndPoint.SslSessionData tls =
                 request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
@@ -93,7 +102,9 @@ public final class AuthHandler implements Handler {
         return chain == null || chain.length == 0 ? Optional.empty() : Optional.of(chain[0]);
     }
 
-    /** The request reaches no other handler, so it is not counted for its route either. */
+    /**
+     * Sends the error response and skips all remaining handlers, so the request is not counted in its route's metrics.
+     */
     private void refuse(Context ctx, RequestAuthenticator.Denial denial) {
         if (denial == RequestAuthenticator.Denial.NO_PASSWORD) {
             ctx.header(Header.WWW_AUTHENTICATE, "Basic");

@@ -6,7 +6,10 @@ import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** User and password of a client, by RFC 7617. Not a record, so that it cannot be logged by accident. */
+/**
+ * A client's basic auth user name and password (RFC 7617). Not a record, so that the credentials cannot be logged by
+ * accident.
+ */
 final class BasicCredentials {
     private static final String SCHEME = "Basic ";
 
@@ -18,7 +21,10 @@ final class BasicCredentials {
         this.password = password;
     }
 
-    /** Empty if the header is missing or has another scheme. */
+    /**
+     * Parses an {@code Authorization} header. Returns empty if the header is missing, is malformed, or has a scheme
+     * other than Basic.
+     */
     static Optional<BasicCredentials> of(@Nullable String authorization) {
         if (authorization == null || !authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             return Optional.empty();

@@ -20,20 +20,26 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Lets the web pages of the origins in {@code --web.cors.origin} use the routes with the guard {@link RouteGuard#CORS}. Without that flag it does
- * nothing.
+ * Allows web pages from the origins in {@code --web.cors.origin} to use the routes that have the
+ * {@link RouteGuard#CORS} guard. Does nothing without that flag.
  *
- * <p>A browser can add a remembered password or a client certificate to the request of any page. Only an origin that the flag {@link
- * AllowedOrigins#names names} may use these, because a wildcard may match sites that the operator has never seen.
+ * <p>A browser can attach a saved password or a client certificate to a request from any page. Only an origin that the
+ * flag {@link AllowedOrigins#names lists explicitly} may use these credentials, because a wildcard may match sites that
+ * the operator has never seen.
  */
 public final class Cors {
     private static final String REQUEST_HEADERS = "Authorization, Content-Encoding, Content-Type, Idempotency-Key";
     private static final String RESPONSE_HEADERS = "Quorumgate-Hint, Retry-After";
 
-    /** The most that Chromium accepts. Each push is checked again, so a cached preflight does not keep a removed origin allowed. */
+    /**
+     * How long browsers may cache a preflight response; this is Chromium's maximum. Each push is checked again, so a
+     * cached preflight does not keep a removed origin allowed.
+     */
     private static final String PREFLIGHT_SECONDS = "7200";
 
-    /** An origin as browsers send it. Any other text is neither allowed nor repeated in a response. */
+    /**
+     * Matches an {@code Origin} header as browsers send it. Other values are neither allowed nor echoed in a response.
+     */
     private static final Pattern ORIGIN = Pattern.compile("null|[a-z][a-z0-9+.-]{0,63}://[\\w.:\\[\\]-]{1,300}");
 
     /** Content types that a page can send only after a preflight. */
@@ -46,7 +52,10 @@ public final class Cors {
     private final RouterConfig router;
     private final Supplier<WebConfigFile.State> webConfig;
 
-    /** Javalin finds a route only after the password check, and none for a preflight. */
+    /**
+     * The CORS-enabled routes. They are matched here, because Javalin resolves a route only after authentication, and
+     * never for a preflight.
+     */
     private final List<Route> routes = new ArrayList<>();
 
     public Cors(Optional<AllowedOrigins> origins, RouterConfig router, Supplier<WebConfigFile.State> webConfig) {
@@ -55,7 +64,7 @@ public final class Cors {
         this.webConfig = webConfig;
     }
 
-    /** Learns a route. All are added before the server starts. */
+    /** Records a route if it has the CORS guard. All routes are added before the server starts. */
     public void add(HandlerMetaInfo route) {
         if (isOn() && route.getRoles().contains(RouteGuard.CORS)) {
             routes.add(new Route(route.getHttpMethod().name(), new PathParser(route.getPath(), router)));
@@ -67,8 +76,9 @@ public final class Cors {
     }
 
     /**
-     * Answers the preflight of a push. It needs no password, because browsers send none with it. The rate limit does not apply either: a
-     * page cannot see the status of a preflight, but it can see the 429 of its push.
+     * Responds if the request is the CORS preflight for a push. Preflights bypass authentication, because browsers send
+     * no credentials with them. They also bypass the rate limit, because a page cannot see a preflight's status, but
+     * can see a 429 for the push itself.
      */
     public void answerPreflight(Context ctx) {
         if (!isOn() || !Requests.method(ctx).equals("OPTIONS") || ctx.header(Header.ORIGIN) == null) {
@@ -90,7 +100,10 @@ public final class Cors {
         }
     }
 
-    /** Lets the page read the response to its push. It runs before all checks, so that the page can read refusals too. */
+    /**
+     * Adds the CORS headers that let a page read the response to its push. Runs before all checks, so that the page can
+     * also read error responses.
+     */
     public void addHeaders(Context ctx) {
         if (isOn() && hasRoute(Requests.method(ctx), ctx) && addOriginHeaders(ctx)) {
             ctx.header(Header.ACCESS_CONTROL_EXPOSE_HEADERS, RESPONSE_HEADERS);
@@ -98,8 +111,9 @@ public final class Cors {
     }
 
     /**
-     * Checks a push from a page of another site. A browser sends a plain POST without a preflight. If the node stored it for an origin
-     * that is not allowed, the page would see a failure, and a retry would count twice.
+     * Rejects a cross-origin push if its origin is not allowed, or may not use the browser's credentials. Browsers send
+     * a simple POST without a preflight. If the node stored that push for a disallowed origin, the page would see a
+     * failure, and a retry would count twice.
      */
     void check(Context ctx) {
         String origin =
@@ -109,7 +123,7 @@ public final class Cors {
         }
         String unnamed = "--web.cors.origin does not list the origin " + origin
                 + " explicitly, so pages from that origin cannot use ";
-        // A page cannot bring a certificate of its own, and browsers differ in when they leave out the user's.
+        // A page cannot supply its own certificate, and browsers differ in when they omit the user's certificate.
         if (AuthHandler.clientCertificate(Requests.sent(ctx)).isPresent()) {
             throw new RequestException(RefusalReason.FORBIDDEN, unnamed + "the browser's client certificate");
         }
@@ -122,8 +136,9 @@ public final class Cors {
     }
 
     /**
-     * After a preflight that does not allow credentials, a password can only come from the page itself. {@code Idempotency-Key} proves
-     * nothing, because load balancers add it.
+     * Returns whether a browser must have sent a preflight for this request. After a preflight that disallows
+     * credentials, a password can only come from the page itself. {@code Idempotency-Key} does not prove a preflight,
+     * because load balancers add that header.
      */
     private static boolean followsPreflight(Context ctx) {
         String type = Requests.header(ctx, Header.CONTENT_TYPE).toLowerCase(Locale.ROOT);
@@ -135,12 +150,12 @@ public final class Cors {
         return routes.stream().anyMatch(route -> route.method.equals(method) && route.path.matches(ctx.path()));
     }
 
-    /** Returns whether the origin is allowed. */
+    /** Adds the CORS response headers for the request's origin, and returns whether the origin is allowed. */
     private boolean addOriginHeaders(Context ctx) {
         ctx.header(Header.VARY, Header.ORIGIN);
         Optional<String> origin = allowedOrigin(ctx);
         origin.ifPresent(allowed -> ctx.header(Header.ACCESS_CONTROL_ALLOW_ORIGIN, allowed));
-        // A beacon always asks for credentials. They are harmless if the node reads none.
+        // The Beacon API always includes credentials. Allowing them is harmless if the node has no authentication.
         WebConfig config = webConfig.get().config();
         boolean isOpen = config.passwords().isEmpty() && !config.verifiesClients();
         if (origin.filter(allowed -> isOpen || origins.orElseThrow().names(allowed))

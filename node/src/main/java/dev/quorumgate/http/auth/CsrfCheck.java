@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Refuses cross-site requests (CSRF), which a browser sends together with the user's password. Browsers ask in advance whether another site
- * may send DELETE or PUT, and this node allows that only for pushes ({@link Cors}); but they simply send a POST. Programs are not
- * affected, because they do not send the headers that are checked.
+ * Rejects cross-site requests (CSRF), to which a browser attaches the user's password. Browsers send a preflight before
+ * a cross-site DELETE or PUT, which this node allows only for pushes (see {@link Cors}), but they send a POST without a
+ * preflight. Non-browser clients are unaffected, because they do not send the checked headers.
  */
 public final class CsrfCheck {
     private static final String SITE = "Sec-Fetch-Site";
@@ -34,7 +34,7 @@ public final class CsrfCheck {
                     RefusalReason.FORBIDDEN,
                     "over plain HTTP, browsers do not report which site triggered a request, so this request is not allowed to change data; use curl, or POST");
         }
-        // A proxy may change the host name, so Origin alone decides only where no preflight protects.
+        // A proxy may rewrite the host name, so rely on Origin alone only for requests that no preflight protects.
         boolean isChecked = ctx.header(SITE) != null || Requests.method(ctx).equals("POST");
         if (isChecked && isForeign(ctx)) {
             throw new RequestException(
@@ -44,8 +44,9 @@ public final class CsrfCheck {
     }
 
     /**
-     * An image on any page causes a GET, which has no Origin. Browsers always send their languages, and programs send none or a star. A script can
-     * set that star, but the name of the browser stays.
+     * Returns whether the request appears to come from a browser. This matters because an image on any page triggers a
+     * GET without an {@code Origin}. Browsers always send {@code Accept-Language}, while other clients omit it or send
+     * {@code *}. A script can also set {@code *}, but the browser's {@code User-Agent} remains.
      */
     private static boolean isBrowser(Context ctx) {
         String languages = ctx.header(Header.ACCEPT_LANGUAGE);
@@ -54,13 +55,12 @@ public final class CsrfCheck {
                         || Requests.header(ctx, Header.USER_AGENT).startsWith("Mozilla/"));
     }
 
-    /** Whether the request comes from a page of another origin. */
     boolean isForeign(Context ctx) {
         String site = ctx.header(SITE);
         if (site != null) {
             return !OWN.contains(site);
         }
-        // Browsers do not send that header over plain HTTP.
+        // Browsers do not send Sec-Fetch-Site over plain HTTP.
         String origin = ctx.header("Origin");
         return origin != null && !isOwn(origin, ctx);
     }
@@ -73,7 +73,10 @@ public final class CsrfCheck {
                         .anyMatch(ca.get()::equalsIgnoreCase);
     }
 
-    /** {@code host:port} as a {@code Host} header has it. */
+    /**
+     * Returns a URL's {@code host:port} as it would appear in a {@code Host} header, or empty if the URL is invalid or
+     * has no host.
+     */
     private static Optional<String> ca(String url) {
         try {
             return Optional.ofNullable(new URI(url).getRawAuthority());

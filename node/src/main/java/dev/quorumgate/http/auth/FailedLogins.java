@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts refused passwords, and warns about them at most once a minute. Thread-safe. */
+/** Counts failed basic auth attempts, and logs a warning at most once a minute. Thread-safe. */
 final class FailedLogins {
     private static final Logger logger = LoggerFactory.getLogger(FailedLogins.class);
 
@@ -20,7 +20,12 @@ final class FailedLogins {
         this.metrics = metrics;
     }
 
-    /** @param user empty if there is no such user, because people type passwords into that field */
+    /**
+     * Records a failed login.
+     *
+     * @param user the user name, or empty if the user does not exist. Unknown names are not logged, because people type
+     *     passwords into that field
+     */
     void add(Optional<String> user, String address) {
         metrics.countFailedLogin();
         long count = total.incrementAndGet();

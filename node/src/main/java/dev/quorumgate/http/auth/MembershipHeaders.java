@@ -8,14 +8,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps clients away from a node that is not in their cluster. A new machine easily runs a single node at the address of a lost
- * member, and pushes to that node would be acknowledged and then lost.
+ * Handles the HTTP headers that keep clients away from a node outside their cluster. A new machine can easily end up
+ * running a standalone node at a lost member's address, and pushes to that node would be acknowledged and then lost.
  */
 public final class MembershipHeaders {
     public static final String NODE = "Quorumgate-Node";
     public static final String CLUSTER_ID = "Quorumgate-Cluster-Id";
 
-    /** The shipped load balancers send this with the value {@code member}, also in their checks. */
+    /**
+     * The request header with which a client requires a cluster member. The bundled load balancer configurations set it
+     * to {@code member}, in health checks too.
+     */
     public static final String EXPECT = "Quorumgate-Expect";
 
     private final String nodeName;
@@ -33,7 +36,9 @@ public final class MembershipHeaders {
         }
     }
 
-    /** Returns why a request with this value of {@link #EXPECT} is refused. */
+    /**
+     * Returns why a request with the given {@link #EXPECT} header value must be rejected, or empty if it may proceed.
+     */
     public Optional<String> refusal(@Nullable String expected) {
         return "member".equalsIgnoreCase(expected) && cluster.isSingleNode().getAsBoolean()
                 ? Optional.of(
@@ -41,7 +46,7 @@ public final class MembershipHeaders {
                 : Optional.empty();
     }
 
-    /** Names this node and its cluster, for {@code doctor --http}. */
+    /** Adds the node name and cluster ID headers to the response, for {@code doctor --http}. */
     public void identify(Context ctx) {
         ctx.header(NODE, nodeName).header(CLUSTER_ID, cluster.id().get());
     }

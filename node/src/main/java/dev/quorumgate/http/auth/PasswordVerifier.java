@@ -26,40 +26,41 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks passwords against bcrypt hashes. By design, a check takes about 50 ms of a core. So only some of the cores do it, equal checks
- * share their result, and results are cached. Thread-safe.
+ * Verifies passwords against bcrypt hashes. By design, a verification takes about 50 ms of CPU time, so only some of
+ * the cores are used, identical concurrent requests share one verification, and results are cached. Thread-safe.
  *
- * <p>Guessing must not lock out users who know their password. Existing users are checked first. Each user has a queue for each client address,
- * and the queues take turns. Too many guesses at unknown users are refused without a check, after the time that a check would have taken.
+ * <p>Password guessing must not lock out legitimate users. Existing users are verified first. Each pair of user and
+ * client address has its own queue, and the queues are served round-robin. Excess attempts for unknown users are
+ * rejected without verification, after the delay that a verification would have taken.
  */
 final class PasswordVerifier implements AutoCloseable {
     private static final int QUEUE_MAX = 256;
     private static final int QUEUE_OF_UNKNOWN_USERS_MAX = 16;
 
-    /** Beyond this number of waiting passwords, each queue takes only one. */
+    /** The total number of pending verifications above which each queue of an existing user accepts only one. */
     private static final int WAITING_MAX = 2000;
 
     private static final int KEPT_MAX = 1000;
 
-    /** How long a check takes, until the first one was made. */
+    /** The assumed duration of a password verification, until one has been measured. */
     private static final long FIRST_GUESS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Not a possible user, since it has a colon. */
+    /** The name of the queue that all unknown users share. It cannot be a user name, because it contains a colon. */
     private static final String UNKNOWN_USERS = ":";
 
     private static final String MAC = "HmacSHA256";
 
-    /** The hash for unknown users; the result of the check is ignored. */
+    /** The dummy bcrypt digest for unknown users. The result of verifying against it is ignored. */
     private static final String UNKNOWN_USER_DIGEST = ".".repeat(53);
 
     enum Verdict {
         RIGHT,
         WRONG,
-        /** Not checked: too many other passwords of this user and address are waiting. */
+        /** The password was not verified, because too many attempts for the same user and client address are queued. */
         TOO_MANY
     }
 
-    /** A check that waits for its thread. */
+    /** A queued password verification. Tasks for existing users run first, and otherwise in submission order. */
     private final class Waiting implements Runnable, Comparable<Waiting> {
         private final Question question;
         private final byte[] password;
@@ -96,7 +97,7 @@ final class PasswordVerifier implements AutoCloseable {
         }
     }
 
-    /** A user, password and hash, as a keyed hash, so that memory contains no passwords. */
+    /** A keyed hash of the user name, password and stored hash, so that the caches hold no passwords. */
     private record Question(ByteBuffer hash) {}
 
     private final SecretKeySpec key;
@@ -105,14 +106,17 @@ final class PasswordVerifier implements AutoCloseable {
     private final AtomicLong asked = new AtomicLong();
     private volatile long lastNanos = FIRST_GUESS_NANOS;
     private final ConcurrentHashMap<Question, CompletableFuture<Verdict>> underWay = new ConcurrentHashMap<>();
-    /** By user and address; unknown users share {@link #UNKNOWN_USERS}. Guarded by this instance. */
+    /**
+     * The pending verifications, by user and client address. Unknown users share the queue {@link #UNKNOWN_USERS}.
+     * Guarded by {@code this}.
+     */
     private final Map<String, Deque<Supplier<Waiting>>> queues = new HashMap<>();
 
-    // Two caches, so that wrong guesses do not displace right passwords.
+    // Separate caches, so that wrong guesses cannot evict valid credentials.
     private final Map<Question, Verdict> right = kept();
     private final Map<Question, Verdict> wrong = kept();
 
-    /** Whether a password matches a hash. Slow by design. */
+    /** Tests whether a password matches a hash. Slow by design. */
     interface Comparing {
         boolean matches(byte[] password, String hash);
     }
@@ -136,7 +140,8 @@ final class PasswordVerifier implements AutoCloseable {
 
     private static boolean matches(byte[] password, String hash) {
         boolean isSha256 = SaltedSha256.isOne(hash);
-        // That form takes the time of bcrypt as well, so that guessing is no faster, and does not reveal the users.
+        // Run bcrypt for SHA-256 hashes too, so that guessing is no faster and timing does not reveal which users
+        // exist.
         String slow = isSha256 ? unknownUserHash(Map.of()) : hash;
         boolean isVerified = BCrypt.verifyer(
                         BCrypt.Version.VERSION_2A, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
@@ -146,14 +151,15 @@ final class PasswordVerifier implements AutoCloseable {
     }
 
     /**
-     * Checks credentials; the future is complete at once, or completed by a thread that checks.
+     * Verifies credentials asynchronously. The returned future is either already complete, or is completed on a
+     * verifier or timer thread.
      *
-     * @param hashes by user
+     * @param hashes the password hashes, by user name
      */
     CompletableFuture<Verdict> check(Map<String, Secret> hashes, BasicCredentials credentials, String address) {
         Secret hash = hashes.get(credentials.user());
         boolean isKnown = hash != null;
-        // The same work for unknown users: the time must not reveal which users exist.
+        // Do the same work for unknown users, so that timing does not reveal which users exist.
         String compared = hash != null ? hash.text() : unknownUserHash(hashes);
         Question question = question(credentials, compared);
         Verdict known = kept(question);
@@ -173,11 +179,16 @@ final class PasswordVerifier implements AutoCloseable {
         return mine.completeOnTimeout(isKnown ? Verdict.TOO_MANY : Verdict.WRONG, lastNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns false if the queue is full. Only the first check of a queue waits for a thread. */
+    /**
+     * Adds a verification to the named queue, or returns false if the queue is full. Only the head of each queue is
+     * submitted to the executor.
+     */
     private synchronized boolean enqueue(String name, Supplier<Waiting> check) {
         Deque<Supplier<Waiting>> queue = queues.computeIfAbsent(name, any -> new ArrayDeque<>());
-        int room =
-                name.equals(UNKNOWN_USERS) ? QUEUE_OF_UNKNOWN_USERS_MAX : underWay.size() > WAITING_MAX ? 1 : QUEUE_MAX;
+        int room = QUEUE_OF_UNKNOWN_USERS_MAX;
+if (!name.equals(UNKNOWN_USERS)) {
+room = underWay.size() > WAITING_MAX ? 1 : QUEUE_MAX;
+}
         if (queue.size() >= room) {
             return false;
         }
@@ -243,7 +254,7 @@ final class PasswordVerifier implements AutoCloseable {
         }
     }
 
-    /** A hash that takes as long to check as the slowest of the existing ones. */
+    /** Returns a dummy hash for unknown users, which takes as long to verify as the slowest configured bcrypt hash. */
     private static String unknownUserHash(Map<String, Secret> hashes) {
         return "$2y$"
                 + hashes.values().stream()

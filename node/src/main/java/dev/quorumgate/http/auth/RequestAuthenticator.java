@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a request may go on, over HTTP and over gRPC: it checks the rate limit, and then the password. Thread-safe.
+ * Admits or rejects HTTP and gRPC requests, by checking the rate limit and then the credentials. Thread-safe.
  *
- * <p>The texts and the order of the checks are those of the Pushgateway.
+ * <p>The error messages and the order of the checks match the Pushgateway.
  */
 public final class RequestAuthenticator implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RequestAuthenticator.class);
@@ -27,7 +27,7 @@ public final class RequestAuthenticator implements AutoCloseable {
     private final Optional<RateLimit> rateLimit;
     private final FailedLogins failures;
 
-    /** Why a request is not admitted. */
+    /** The reason why a request is rejected, with its HTTP status and message. */
     public enum Denial {
         RATE_LIMIT(429, "Too Many Requests"),
         NO_PASSWORD(401, "Unauthorized"),
@@ -50,7 +50,12 @@ public final class RequestAuthenticator implements AutoCloseable {
         }
     }
 
-    /** A denial, or else the user of the password or the names in a verified client certificate. */
+    /**
+     * The result of authenticating a request.
+     *
+     * @param denial why the request is rejected, or empty if it is admitted
+     * @param userNames the basic auth user, or the names in a verified client certificate
+     */
     public record Decision(Optional<Denial> denial, List<String> userNames) {
         private static Decision deny(Denial denial) {
             return new Decision(Optional.of(denial), List.of());
@@ -61,7 +66,11 @@ public final class RequestAuthenticator implements AutoCloseable {
         }
     }
 
-    /** @param state the current web configuration; the rate limit stays as it is at the start */
+    /**
+     * Creates the authenticator.
+     *
+     * @param state supplies the current web configuration. The rate limit is read only once, at startup
+     */
     public RequestAuthenticator(Supplier<WebConfigFile.State> state, NodeMetrics metrics) {
         this.state = state;
         this.failures = new FailedLogins(metrics);
@@ -76,10 +85,11 @@ public final class RequestAuthenticator implements AutoCloseable {
     }
 
     /**
-     * Decides about a request. The future is complete at once, or is completed by a thread that checks passwords, and must not do more.
+     * Applies the rate limit to a request, and authenticates it. The future may complete on a password verifier thread,
+     * so callers must do further work on another executor.
      *
-     * @param authorization the value of that header; null if there is none
-     * @param certificate the one that the client has presented
+     * @param authorization the {@code Authorization} header, or null if it is absent
+     * @param certificate supplies the certificate that the client presented, if any
      */
     public CompletableFuture<Decision> decide(
             @Nullable String authorization, Supplier<String> address, Supplier<Optional<X509Certificate>> certificate) {

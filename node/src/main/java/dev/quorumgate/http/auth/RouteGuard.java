@@ -8,24 +8,34 @@ import io.javalin.http.Context;
 import io.javalin.security.RouteRole;
 import java.util.Set;
 
-/** A check that runs after the password check and before a route. Each route checks the rights for groups itself. */
+/**
+ * An access check that runs after authentication and before a route's handler. Per-group permissions are checked by the
+ * handlers themselves.
+ */
 public enum RouteGuard implements RouteRole {
-    /** The client needs the right {@code admin} for all groups, because the route shows or stops the node itself. */
+    /** Requires the {@code admin} permission for all groups, for routes that inspect or stop the node itself. */
     ADMIN,
 
-    /** The request must not come from a page of another site. */
+    /** Rejects requests from web pages on other sites. */
     SAME_SITE,
 
-    /** For pushes, which the Pushgateway accepts from any page. Another site gains something only from the credentials of a user. */
+    /**
+     * Rejects cross-site requests only if they are authenticated. Used for pushes, which the Pushgateway accepts from
+     * any page: another site gains an advantage only through a user's credentials.
+     */
     SAME_SITE_IF_AUTHENTICATED,
 
     /**
-     * Opens a push route to the pages that {@code --web.cors.origin} allows. With that flag, {@link Cors} decides about other sites in place
-     * of the two guards above, so the route still needs one of them.
+     * Opens a push route to the origins that {@code --web.cors.origin} allows. If that flag is set, {@link Cors} checks
+     * cross-site requests in place of {@link #SAME_SITE} or {@link #SAME_SITE_IF_AUTHENTICATED}. The route still needs
+     * one of those guards for when the flag is not set.
      */
     CORS;
 
-    /** Refuses a request that fails a guard of its route. It uses the rules that this node has, so it needs no majority. */
+    /**
+     * Rejects a request that fails one of its route's guards. Uses this node's local copy of the rules, so no quorum is
+     * needed.
+     */
     public static void check(Context ctx, StateReader reader, CsrfCheck csrf, Cors cors) {
         Set<RouteRole> guards = ctx.routeRoles();
         if (guards.contains(ADMIN)) {

@@ -1,4 +1,7 @@
-/** Decides which requests are answered: passwords, the rate limit, the checks for cross-site requests and a stray node, and CORS. */
+/**
+ * Decides which requests are admitted: authentication, rate limiting, CSRF protection, CORS, and the check that this
+ * node is a cluster member.
+ */
 @NullMarked
 package dev.quorumgate.http.auth;
 
