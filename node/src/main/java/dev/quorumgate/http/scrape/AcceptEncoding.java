@@ -4,10 +4,11 @@ import dev.quorumgate.gateway.scrape.Compression;
 import java.util.Locale;
 
 /**
- * Selects the compression by an {@code Accept-Encoding} header: gzip or zstd, whichever has the higher quality, if that is above zero and
- * above the quality of {@code identity}. If both are equal, it is gzip, whose blocks are more likely to be cached. {@code *} is ignored.
+ * Negotiates the compression of a scrape from the {@code Accept-Encoding} header. Selects gzip or zstd, whichever has
+ * the higher quality value, provided that the value exceeds both zero and the quality of {@code identity}. A tie goes
+ * to gzip, whose blocks are more likely to be cached. {@code *} is ignored.
  *
- * <p>The Pushgateway offers gzip only.
+ * <p>The Pushgateway offers only gzip.
  */
 public final class AcceptEncoding {
     private double gzip;
@@ -20,7 +21,11 @@ public final class AcceptEncoding {
         }
     }
 
-    /** The compression for a header; empty for none. */
+    /**
+     * Returns the compression that the client prefers.
+     *
+     * @param header the {@code Accept-Encoding} value, or an empty string if the header is absent
+     */
     public static Compression preferred(String header) {
         return new AcceptEncoding(header).preferred();
     }

@@ -12,14 +12,17 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fills the cache of scrapes after a start, because rendering millions of series takes longer than Prometheus waits. */
+/**
+ * Fills the scrape cache after startup, because rendering millions of series takes longer than the Prometheus scrape
+ * timeout.
+ */
 public final class ScrapeCacheWarmer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(ScrapeCacheWarmer.class);
 
-    /** Fewer series are rendered within a second. */
+    /** The minimum number of series for which the cache is warmed. Fewer series render within a second. */
     private static final long SERIES_MIN = 100_000;
 
-    /** The first choice of Prometheus 3 with its default settings. */
+    /** The exposition format that Prometheus 3 prefers by default. */
     private static final String ACCEPT = "application/openmetrics-text;version=1.0.0;escaping=allow-utf-8,*/*;q=0.1";
 
     private final ReadMemoryBudget memory;
@@ -29,7 +32,7 @@ public final class ScrapeCacheWarmer implements Closeable {
         this.memory = memory;
     }
 
-    /** Begins to render in the background, if there are many series. */
+    /** Starts rendering the state view in the background, unless it has too few series to need a warm cache. */
     public static ScrapeCacheWarmer start(StateView view, ReadMemoryBudget memory) {
         ScrapeCacheWarmer scrape = new ScrapeCacheWarmer(memory);
         if (view.seriesCount() >= SERIES_MIN) {

@@ -43,8 +43,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * GET and HEAD of the metrics, from a linearizable view. If no majority confirms one, and the operator allows it, the last confirmed view
- * is served for a while and marked as stale.
+ * Serves GET and HEAD scrapes from a linearizable state view. If no quorum confirms the view, serves the last confirmed
+ * view for up to {@code --scrape.max-staleness}, and marks the response as stale.
  */
 public final class ScrapeHandler implements Handler {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -54,7 +54,10 @@ public final class ScrapeHandler implements Handler {
     private static final String JOBS = "jobs";
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long STALE_AFTER_MILLIS = 1000;
-    /** Scrapes of the node's own metrics have slots of their own, so that an operator always gets them. */
+    /**
+     * The maximum number of concurrent scrapes of node metrics alone. The limit is separate, so that other scrapes
+     * cannot lock out an operator.
+     */
     private static final int NODE_SCRAPES_MAX = 20;
 
     private final StateReader reader;
@@ -68,10 +71,10 @@ public final class ScrapeHandler implements Handler {
             new ResponseLimiter(NODE_SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
 
     /**
-     * A handler.
+     * Creates the handler.
      *
-     * @param maxStaleness how long the last confirmed view may be served
-     * @param slots for responses with pushed metrics
+     * @param maxStaleness how long the last confirmed state view may be served without a quorum
+     * @param slots limits concurrent responses that contain pushed metrics
      */
     public ScrapeHandler(
             StateReader reader,
@@ -99,7 +102,7 @@ public final class ScrapeHandler implements Handler {
     private CompletableFuture<Void> scrape(Context ctx, Set<String> sections) {
         long begun = System.nanoTime();
         if (sections.equals(Set.of(NODE))) {
-            // Nothing replicated is in it, and an operator needs it most when there is no majority.
+            // Node metrics are not replicated, and operators need them most when there is no quorum.
             return CompletableFuture.runAsync(
                     () -> PlainResponse.unchecked(() -> write(ctx, sections, reader.latest(), false)),
                     Requests.pool(ctx));
@@ -114,7 +117,7 @@ public final class ScrapeHandler implements Handler {
 
     private CompletableFuture<StateView> view() {
         CompletableFuture<StateView> view = reader.linearizable();
-        // A stale response is useful only if it is quick.
+        // A stale response is useful only if it arrives quickly.
         return maxStaleness.isZero() ? view : view.orTimeout(STALE_AFTER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -137,7 +140,11 @@ public final class ScrapeHandler implements Handler {
         }
     }
 
-    /** The metrics of the node name jobs and count all groups, so they need the right to scrape everything. Others get those of their jobs. */
+    /**
+     * Checks the client's permissions, acquires a response slot and sends the scrape. Node metrics name jobs and count
+     * all groups, so they require permission to scrape every group. Other clients get the metrics of their permitted
+     * jobs instead.
+     */
     private void write(Context ctx, Set<String> sections, StateView groups, boolean stale) throws IOException {
         Permissions client = Requests.permissions(ctx, groups);
         boolean isOfNode = sections.equals(Set.of(NODE));
@@ -196,7 +203,7 @@ public final class ScrapeHandler implements Handler {
             response.setHeader("Content-Encoding", compression.name().toLowerCase(Locale.ROOT));
         }
         if (Requests.isHead(ctx)) {
-            out.flush(); // or the response would claim a length of 0
+            out.flush(); // avoids Content-Length: 0
             return;
         }
         scrape.write(compression, out);

@@ -1,4 +1,4 @@
-/** Answers scrapes. */
+/** The HTTP endpoint that Prometheus scrapes. */
 @NullMarked
 package dev.quorumgate.http.scrape;
 

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a line for each answered request, including those that Jetty itself refuses. Bodies, queries and most headers may contain
- * credentials, and are left out. Without {@code --log.access}, {@code logging} drops these lines.
+ * Logs one line per completed request, including requests that Jetty itself rejects. Omits bodies, query strings and
+ * most headers, which may contain credentials. The logging configuration drops these lines unless {@code --log.access}
+ * is set.
  */
 public final class AccessLog implements RequestLog {
     private static final Logger logger = LoggerFactory.getLogger(AccessLog.class);
@@ -26,7 +27,7 @@ public final class AccessLog implements RequestLog {
         if (!logger.isInfoEnabled()) {
             return;
         }
-        // Jetty passes on requests that it cannot parse under a method name of its own.
+        // Jetty reports unparsable requests under a placeholder method name.
         boolean isUnreadable = WEB_SERVERS_OWN_METHOD.equals(request.getMethod());
         long nanos = NanoTime.since(request.getBeginNanoTime());
         logger.atInfo()

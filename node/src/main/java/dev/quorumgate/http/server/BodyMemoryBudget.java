@@ -16,18 +16,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Backpressure for request bodies that are arriving, over HTTP and gRPC. Each body holds a {@link Reservation}. If that cannot grow, the body is
- * paused: it is not read, so flow control holds its client back. A burst thus costs latency instead of rejected pushes.
+ * Limits the total memory of incoming HTTP and gRPC request bodies. Each body holds a {@link Reservation}. If the
+ * reservation cannot grow, the body is paused: the node stops reading it, and flow control applies backpressure to the
+ * client. A burst therefore increases latency instead of causing rejections.
  *
- * <p>While memory is plentiful, a reservation covers only what has arrived, so a mere announcement delays no other client. Beyond that it must cover
- * the whole length, or half-read bodies would fill the memory and wait for each other. The oldest such reservation may always grow, because a length
- * can be unknown. A body that stalls while others need its memory is rejected. Thread-safe.
+ * <p>While memory is plentiful, a reservation covers only the bytes received, so merely declaring a large body delays
+ * no other client. Under memory pressure, a reservation must cover the full length, or partially read bodies would fill
+ * the memory and deadlock. The oldest full-length reservation may always grow, because its length may be unknown. A
+ * body that stalls while others need its memory is rejected. Thread-safe.
  */
 public final class BodyMemoryBudget {
-    /** The length of a body that does not announce it. */
+    /** The placeholder length for a body without a declared length. */
     static final long UNKNOWN = -1;
 
-    /** A request, its streams and buffers, before any of its body has arrived. */
+    /** The memory of a request, its streams and its buffers, excluding the body. */
     private static final long EACH_BYTES = 16 << 10;
 
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
@@ -35,19 +37,19 @@ public final class BodyMemoryBudget {
     private final Limits limits;
     private final RequestBodies.Pace pace;
 
-    /** Bodies that are too short to be paused. */
+    /** Reservations for tiny bodies, which are too short to be worth pausing. */
     private final Pool brief = new Pool();
 
-    /** Bodies that hold memory for what has arrived. */
+    /** Reservations that cover only the bytes received so far. */
     private final Pool growing = new Pool();
 
-    /** Bodies that hold memory for their whole length, so they can finish. */
+    /** Reservations that cover the full length of a body, so that the body can be read to its end. */
     private final Pool whole = new Pool();
 
     private final NavigableSet<Reservation> paused =
             new TreeSet<>(Comparator.comparingLong(reservation -> reservation.rank));
 
-    /** The bodies for whose clients the node is waiting. Only these can stall. */
+    /** The bodies that are waiting for data from their clients. Only these bodies can stall. */
     private final Set<Reservation> awaited = new HashSet<>();
 
     private long ranks;
@@ -59,18 +61,21 @@ public final class BodyMemoryBudget {
     }
 
     /**
-     * The thresholds, in bytes. They are staggered so that large bodies pause first, and leave memory for small ones.
+     * The memory thresholds, in bytes. They are staggered so that large bodies pause first and leave memory for small
+     * bodies.
      *
-     * @param smallLength a body that announces at most this length is small
-     * @param assumedLength the whole length of a body that announces none
-     * @param growingForLarge a large body may fill the growing pool up to this, and must then reserve its whole length
-     * @param growingForUnknown the same for the start of a body of unknown length, which only looks small
-     * @param growingForSmall the same for a small body
-     * @param totalForWhole a body may reserve its whole length while all pools stay within this
-     * @param totalForUnknown a body of unknown length may grow while all pools stay within this
-     * @param total a body of known length may grow while all pools stay within this
-     * @param totalForBrief brief bodies cannot be paused, so they may overdraw the total up to this
-     * @param briefGuarantee brief bodies always get this much, even if one huge body has overdrawn the total
+     * @param smallLength the maximum declared length of a body that counts as small
+     * @param assumedLength the length reserved for a body without a declared length
+     * @param growingForLarge the limit on all incremental reservations beyond which a large body must reserve its full
+     *     length
+     * @param growingForUnknown the corresponding limit for the first bytes of a body of unknown length, which only
+     *     appears small
+     * @param growingForSmall the corresponding limit for a small body
+     * @param totalForWhole the total usage up to which a body may reserve its full length
+     * @param totalForUnknown the total usage up to which a body of unknown length may grow
+     * @param total the total usage up to which a body of known length may grow
+     * @param totalForBrief the total usage up to which tiny bodies, which are never paused, may overdraw the budget
+     * @param briefGuarantee the memory always available to tiny bodies, even if one huge body has overdrawn the budget
      */
     private record Limits(
             long smallLength,
@@ -87,31 +92,31 @@ public final class BodyMemoryBudget {
             return new Limits(
                     /* smallLength= */ bytesMax / 64,
                     /* assumedLength= */ bytesMax / 16,
-                    /* growingForLarge= */ bytesMax / 4,
-                    /* growingForUnknown= */ bytesMax / 8 * 3,
-                    /* growingForSmall= */ bytesMax / 2,
-                    /* totalForWhole= */ bytesMax / 8 * 7,
+                    /* incrementalForLarge= */ bytesMax / 4,
+                    /* incrementalForUnknown= */ bytesMax / 8 * 3,
+                    /* incrementalForSmall= */ bytesMax / 2,
+                    /* totalForFullLength= */ bytesMax / 8 * 7,
                     /* totalForUnknown= */ bytesMax / 16 * 15,
                     /* total= */ bytesMax,
-                    /* totalForBrief= */ bytesMax / 8 * 9,
-                    /* briefGuarantee= */ bytesMax / 8);
+                    /* totalForTiny= */ bytesMax / 8 * 9,
+                    /* tinyGuarantee= */ bytesMax / 8);
         }
     }
 
-    /** The bodies that got their memory in the same way, with the oldest first. */
+    /** The reservations of one kind, oldest first, and their total size. */
     private static final class Pool {
         private final Set<Reservation> reservations = new LinkedHashSet<>();
         private long bytes;
     }
 
-    /** The memory that one body holds. It starts empty, and grows until it is closed. */
+    /** The memory reserved for one request body. A reservation starts empty, and grows until it is closed. */
     public final class Reservation {
         private Pool pool = growing;
         private long own;
         private long wanted;
         private long length;
 
-        /** Its position among the paused bodies; negative if it was moved to the front. */
+        /** The sort key in the queue of paused bodies; negative if this body was moved to the front. */
         private long rank;
 
         private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
@@ -122,9 +127,10 @@ public final class BodyMemoryBudget {
         private boolean isClosed;
 
         /**
-         * Asks for the memory to hold so many bytes in all. The future also completes if the reservation is closed.
+         * Requests enough memory for a total of {@code bytes} body bytes.
          *
-         * @param announced the length of the whole body, or {@link #UNKNOWN}
+         * @param announced the declared length of the body, or {@link #UNKNOWN}
+         * @return a future that completes when the memory is granted or the reservation is closed
          */
         public CompletableFuture<Void> growTo(long bytes, long announced) {
             CompletableFuture<Void> result;
@@ -144,7 +150,11 @@ public final class BodyMemoryBudget {
             return result;
         }
 
-        /** Takes memory for a body that is so short that a pause would save none, or throws {@link RequestException}. */
+        /**
+         * Reserves memory without waiting, for a body so short that pausing it would save no memory.
+         *
+         * @throws RequestException if the budget is exhausted
+         */
         void takeNow(long bytes) {
             List<Runnable> calls = new ArrayList<>();
             try {
@@ -166,7 +176,7 @@ public final class BodyMemoryBudget {
             }
         }
 
-        /** Small bodies find room here that large ones must leave. */
+        /** Returns whether the body is small enough to use the headroom that large bodies must leave free. */
         private boolean isSmall() {
             return length == UNKNOWN ? wanted <= 2 * EACH_BYTES : length <= limits.smallLength();
         }
@@ -206,9 +216,9 @@ public final class BodyMemoryBudget {
         }
 
         /**
-         * Counts the time against the client, until {@link #received}.
+         * Starts timing a wait for data from the client, to detect a stall. {@link #received} ends the wait.
          *
-         * @param onStall must not block
+         * @param onStall called if the body is rejected for stalling; must not block
          */
         public void awaitClient(Consumer<RequestException> onStall) {
             synchronized (BodyMemoryBudget.this) {
@@ -219,7 +229,10 @@ public final class BodyMemoryBudget {
             }
         }
 
-        /** Bytes make up for lost time, but earn none in advance. */
+        /**
+         * Records received bytes, which reduce the client's lag behind the minimum data rate. The lag never falls below
+         * zero, so a client cannot build up credit.
+         */
         public void received(long bytes) {
             synchronized (BodyMemoryBudget.this) {
                 long behind = awaited.remove(this) ? behindAt(System.nanoTime()) : behindNanos;
@@ -231,14 +244,14 @@ public final class BodyMemoryBudget {
             return behindNanos + now - since;
         }
 
-        /** Returns how long the node has not read the body. */
+        /** Returns the total time for which the body has been paused for lack of memory. */
         long pausedNanos() {
             synchronized (BodyMemoryBudget.this) {
                 return pausedNanos + (paused.contains(this) ? System.nanoTime() - since : 0);
             }
         }
 
-        /** Frees the memory for good. It may be called more than once. */
+        /** Releases the reserved memory permanently. Idempotent. */
         public void close() {
             List<Runnable> calls = new ArrayList<>();
             synchronized (BodyMemoryBudget.this) {
@@ -270,9 +283,13 @@ public final class BodyMemoryBudget {
         return new Reservation();
     }
 
-    /** @param isWatch whether the timer calls, which also looks for stalled bodies */
+    /**
+     * Resumes the paused bodies for which memory is available.
+     *
+     * @param isWatch true if called by the timer, which also rejects stalled bodies
+     */
     private void resume(boolean isWatch) {
-        List<Runnable> calls = new ArrayList<>(); // made without the lock
+        List<Runnable> calls = new ArrayList<>(); // run outside the lock
         synchronized (this) {
             while (!paused.isEmpty()) {
                 Reservation next = whole.reservations.stream()
@@ -288,7 +305,7 @@ public final class BodyMemoryBudget {
                 }
             }
             if (isWatch) {
-                // A small body that has met a full memory must not wait for all large ones before it.
+                // A small body that was paused must not wait for all large bodies ahead of it.
                 for (Reservation each : List.copyOf(paused)) {
                     if (each.isSmall() && each.tryToGrow()) {
                         each.endPause(calls);
@@ -305,7 +322,10 @@ public final class BodyMemoryBudget {
         calls.forEach(Runnable::run);
     }
 
-    /** Clients often stall together, and a paused one does not show it. A new client must not wait until each of them has been tried. */
+    /**
+     * Moves the newest paused body to the front of the queue. Clients often stall together, and a stall cannot be
+     * detected while the body is paused, so a new client would otherwise wait for each older one to time out.
+     */
     private void preferNewest() {
         if (paused.first().rank > 0) {
             Reservation newest = paused.last();
@@ -338,12 +358,12 @@ public final class BodyMemoryBudget {
         return brief.bytes + growing.bytes + whole.bytes;
     }
 
-    /** Returns the number of bodies that wait for their clients. */
+    /** Returns the number of request bodies that are waiting for data from their clients. */
     public synchronized int awaited() {
         return awaited.size();
     }
 
-    /** Returns the number of bodies that wait for memory. */
+    /** Returns the number of request bodies that are waiting for memory. */
     public synchronized int paused() {
         return paused.size();
     }

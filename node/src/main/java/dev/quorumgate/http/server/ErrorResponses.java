@@ -8,7 +8,10 @@ import java.util.Collections;
 import java.util.SortedMap;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** Responds to refused requests: with text, as the Pushgateway does, below {@code /api/v2} with {@code application/problem+json}, or as OTLP demands. */
+/**
+ * Sends the error response for a rejected request: {@code application/problem+json} under {@code /api/v2}, an OTLP
+ * status for an OTLP export, and otherwise plain text, as the Pushgateway does.
+ */
 public final class ErrorResponses {
     static final String API_V2 = "/api/v2";
 
@@ -18,7 +21,7 @@ public final class ErrorResponses {
         switch (refusal.status()) {
             case HttpStatus.SERVICE_UNAVAILABLE_503 -> ctx.header(Header.RETRY_AFTER, "1");
             case HttpStatus.INSUFFICIENT_STORAGE_507 -> ctx.header(Header.RETRY_AFTER, "10");
-            // The rest of the body may not be read to its end, so the connection cannot be used again.
+            // Part of the body may remain unread, so the connection cannot be reused.
             case HttpStatus.PAYLOAD_TOO_LARGE_413 -> ctx.header(Header.CONNECTION, "close");
             default -> {}
         }
@@ -31,7 +34,7 @@ public final class ErrorResponses {
 
     private static void send(Context ctx, int status, String text, SortedMap<String, Object> details) {
         NormalizedRequest request = NormalizedRequest.of(ctx);
-        // By the path as it was sent, since it may be malformed.
+        // Use the raw path, because a malformed path has no decoded form.
         if (new RequestPath(request.rawPath())
                 .withoutLeadingSlashes()
                 .decoded()
@@ -46,7 +49,10 @@ public final class ErrorResponses {
         }
     }
 
-    /** Responds with the text alone, unless the client is an exporter of OpenTelemetry, which would not show it. */
+    /**
+     * Sends an error as plain text, or as an OTLP status if the client is an OpenTelemetry exporter, which would not
+     * display plain text.
+     */
     public static void sendPlain(Context ctx, int status, String text) {
         if (OtlpResponse.isExpected(ctx)) {
             OtlpResponse.refuse(ctx, status, text);

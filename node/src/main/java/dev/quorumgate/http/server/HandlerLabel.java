@@ -14,7 +14,7 @@ public record HandlerLabel(String handler) implements RouteRole {
         return new HandlerLabel(handler);
     }
 
-    /** Counts an answered request, if its route is marked. */
+    /** Counts a completed request if its route has a handler label. */
     public static void count(Context ctx, NodeMetrics metrics) {
         for (RouteRole role : ctx.routeRoles()) {
             if (role instanceof HandlerLabel counted) {

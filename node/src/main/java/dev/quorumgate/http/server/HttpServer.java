@@ -39,16 +39,22 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The web server: starts and stops Javalin and its Jetty, with connections as the Pushgateway has them. It knows no route. */
+/**
+ * The web server. Starts and stops Javalin and its embedded Jetty, and configures connections to behave like the
+ * Pushgateway's. The caller registers the routes.
+ */
 public final class HttpServer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(HttpServer.class);
 
     private static final int THREADS_MIN = 8;
 
-    /** The system lowers this to its own limit. A client beyond it must repeat its first packet, a second later. */
+    /**
+     * The listen backlog, which the operating system caps at its own limit. When the backlog is full, a client must
+     * retransmit its SYN a second later.
+     */
     private static final int ACCEPT_QUEUE = 65_535;
 
-    /** Each waiting push holds such a buffer. */
+    /** The size of Jetty's input buffer. Every queued push holds one buffer. */
     private static final int INPUT_BUFFER_BYTES = 4 << 10;
 
     private final ServerLimits limits;
@@ -56,10 +62,14 @@ public final class HttpServer implements Closeable {
     private final List<ServerConnector> connectors = new ArrayList<>();
     private final Optional<TlsServer> tls;
 
-    /** Connections of the port for gRPC, which has the same share of the heap. */
+    /** The number of connections to the gRPC port, which shares this server's heap budget for connections. */
     private final AtomicInteger guests = new AtomicInteger();
 
-    /** @param passed the socket to use instead of the configured addresses */
+    /**
+     * Configures the server without starting it.
+     *
+     * @param passed the socket inherited from systemd, or empty to listen on the configured addresses
+     */
     HttpServer(
             Consumer<JavalinConfig> api,
             NodeConfig.Web web,
@@ -76,8 +86,8 @@ public final class HttpServer implements Closeable {
             config.startup.showJavalinBanner = false;
             config.startup.showOldJavalinVersionWarning = false;
             config.startup.startupWatcherEnabled = false;
-            config.http.compressionStrategy = CompressionStrategy.NONE; // scrapes have rules of their own
-            config.http.asyncTimeout = 0; // each future completes in time by itself
+            config.http.compressionStrategy = CompressionStrategy.NONE; // scrapes negotiate their own
+            config.http.asyncTimeout = 0; // every future has its own timeout
             config.http.prefer405over404 = true;
             config.router.ignoreTrailingSlashes = false; // the Pushgateway redirects them
             config.jetty.threadPool = pool;
@@ -90,17 +100,17 @@ public final class HttpServer implements Closeable {
                             .forEach(address ->
                                     config.jetty.addConnector((server, http) -> connector(server, http, address))));
             api.accept(config);
-            // After the API, so that these handlers are in front of those that it adds.
+            // Runs after the API setup, so that these handlers wrap the handlers that the API adds.
             config.jetty.modifyServer(server -> configure(server, web.routePrefix()));
         });
     }
 
     /**
-     * Listens on all addresses, or on the socket that systemd passes.
+     * Starts a server on all configured addresses, or on the socket inherited from systemd.
      *
      * @param api registers the routes
-     * @param webConfig is followed from now on
-     * @throws IOException if one of them cannot be bound, or no socket is passed; the message says what to do
+     * @param webConfig the web configuration, which this method starts watching for changes
+     * @throws IOException if an address cannot be bound, or systemd passed no socket; the message includes the remedy
      */
     public static HttpServer start(
             Consumer<JavalinConfig> api, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits)
@@ -131,7 +141,7 @@ public final class HttpServer implements Closeable {
         return server;
     }
 
-    /** The addresses in the order of the configuration, with the ports that the system has chosen. */
+    /** Returns the listen addresses in configuration order, with the ports that were actually bound. */
     public List<ListenAddress> addresses() {
         return connectors.stream()
                 .map(connector -> new ListenAddress(
@@ -143,14 +153,14 @@ public final class HttpServer implements Closeable {
         return javalin;
     }
 
-    /** {@code http} or {@code https}. */
+    /** Returns the URL scheme, {@code http} or {@code https}. */
     public String scheme() {
         return tls.isPresent() ? "https" : "http";
     }
 
     /**
-     * Accepts no new connections, waits until the requests under way are answered, and stops. After {@link GracefulConnector#STOP_TIMEOUT} it aborts those
-     * that are left.
+     * Stops accepting connections, waits for in-flight requests, and stops the server. Requests still running after
+     * {@link GracefulConnector#STOP_TIMEOUT} are aborted.
      */
     @Override
     public void close() {
@@ -175,7 +185,7 @@ public final class HttpServer implements Closeable {
         connector.setPort(address.port());
         connector.setAcceptQueueSize(ACCEPT_QUEUE);
         try {
-            connector.open(); // here, so that a port in use is reported once, with a hint
+            connector.open(); // bind early, so that a port in use is reported once, with a hint
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -194,7 +204,10 @@ public final class HttpServer implements Closeable {
         return connections() < limits.connections().restingMax() - placesOf(guests.get()) / 4 * 3;
     }
 
-    /** Gives the memory for a connection to another port, if there is any. A quarter always remains for this server. */
+    /**
+     * Reserves memory for one gRPC connection from this server's connection budget, and returns whether enough was
+     * available. A quarter of the budget always remains for HTTP.
+     */
     public synchronized boolean lendConnection() {
         int lent = placesOf(guests.get() + 1);
         boolean fits = lent <= limits.connections().restingMax()
@@ -205,10 +218,10 @@ public final class HttpServer implements Closeable {
         return fits;
     }
 
-    /** Undoes a successful {@link #lendConnection}. */
+    /** Releases the memory reserved by a successful {@link #lendConnection}. */
     public synchronized void returnConnection() {
         leaveRoomFor(guests.decrementAndGet());
-        // Jetty looks at a new limit only when a connection comes or goes, so this reports one that has failed.
+        // Jetty applies a new limit only when a connection opens or closes, so simulate a failed accept.
         connectionLimit().onAccepting(null);
         connectionLimit().onAcceptFailed(null, null);
     }
@@ -221,20 +234,23 @@ public final class HttpServer implements Closeable {
         return connectors.get(0).getServer().getBean(NetworkConnectionLimit.class);
     }
 
-    /** A connection of gRPC takes as much memory as one with TLS. */
+    /**
+     * Returns how many HTTP connections use as much memory as the given number of gRPC connections. A gRPC connection
+     * costs as much as a TLS connection.
+     */
     private int placesOf(int guestCount) {
         return guestCount
                 * ServerLimits.Connections.TLS_BYTES
                 / limits.connections().bytesEach();
     }
 
-    /** The estimated memory of all connections, including lent ones. */
+    /** Returns the estimated memory of all HTTP and gRPC connections. */
     public long connectionBytes() {
         return (long) (connections() + placesOf(guests.get()))
                 * limits.connections().bytesEach();
     }
 
-    /** The number of open connections, including idle ones. */
+    /** Returns the number of open HTTP connections, including idle ones. */
     public int connections() {
         int count = 0;
         for (ServerConnector each : connectors) {
@@ -257,7 +273,7 @@ public final class HttpServer implements Closeable {
 
     private static void configure(ServletContextHandler context) {
         context.getSessionHandler().setUsingCookies(false);
-        // Jetty would keep the last thousand paths, each of which may have a megabyte. There are no filters.
+        // Jetty would cache the last thousand paths, of up to a megabyte each. No filters are installed.
         context.getServletHandler().setFilterChainsCached(false);
     }
 
@@ -266,15 +282,18 @@ public final class HttpServer implements Closeable {
         http.setRequestHeaderSize(ServerLimits.REQUEST_HEADER_BYTES_MAX);
         http.setHttpCompliance(HttpCompliance.RFC9110.with(
                 "like the Pushgateway",
-                // An authority in the request line counts, whatever Host says: RFC 9112, section 3.2.2.
+                // An authority in the request line overrides Host: RFC 9112, section 3.2.2.
                 HttpCompliance.Violation.MISMATCHED_AUTHORITY,
-                // The chunks count, whatever the length says: section 6.3.
+                // Transfer-Encoding overrides Content-Length: section 6.3.
                 HttpCompliance.Violation.TRANSFER_ENCODING_WITH_CONTENT_LENGTH));
         http.setSendServerVersion(false);
         http.setInputBufferSize(INPUT_BUFFER_BYTES);
     }
 
-    /** Javalin adds these two, which work for each request and each second. Nothing reads their results. */
+    /**
+     * Removes the statistics handler and the low-resource monitor that Javalin adds. They run for every request and
+     * every second, respectively, but nothing reads their results.
+     */
     private static void removeStatistics(Server server) {
         server.setHandler((Handler) null);
         server.removeBean(server.getBean(LowResourceMonitor.class));
@@ -294,9 +313,9 @@ public final class HttpServer implements Closeable {
     }
 
     /**
-     * Whether the addresses are free for a server that is to start.
+     * Checks, before the server starts, that all listen addresses can be bound.
      *
-     * @throws IOException if one is not; the message says what to do
+     * @throws IOException if an address cannot be bound; the message includes the remedy
      */
     public static void requireFree(NodeConfig.Web web) throws IOException {
         if (web.systemdSocket()) {
@@ -311,7 +330,9 @@ public final class HttpServer implements Closeable {
         }
     }
 
-    /** A Pushgateway often uses this port already. */
+    /**
+     * Returns a hint to use the next port and import the groups, because a busy port often belongs to a Pushgateway.
+     */
     private static String besideAnother(ListenAddress taken) {
         int next = taken.port() % 65_535 + 1;
         return ", for example with --web.listen-address=" + new ListenAddress(taken.host(), next)

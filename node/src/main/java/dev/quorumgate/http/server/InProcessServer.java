@@ -12,12 +12,16 @@ import java.util.function.Consumer;
 import org.eclipse.jetty.server.LocalConnector;
 import org.eclipse.jetty.server.Server;
 
-/** The web server without a port and without a log. Only this process can send it requests. */
+/** A web server with no listening port and no access log. Only the current process can send it requests. */
 public final class InProcessServer implements AutoCloseable {
     private final Javalin javalin;
     private final LocalConnector connector;
 
-    /** @param web must have no addresses */
+    /**
+     * Creates and starts the server.
+     *
+     * @param web the web settings, which must have no listen addresses
+     */
     public InProcessServer(
             Consumer<JavalinConfig> api, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits)
             throws GeneralSecurityException {

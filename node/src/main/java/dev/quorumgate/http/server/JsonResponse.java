@@ -8,32 +8,35 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Responds with JSON. */
+/** Sends JSON responses, either buffered or streamed. */
 public final class JsonResponse {
     public static final String JSON = "application/json";
     private static final int BUFFER_BYTES = 64 << 10;
 
     private JsonResponse() {}
 
-    /** Responds with a small document. It is created in memory and sent without a thread that waits. */
+    /**
+     * Sends a small JSON document with status 200. The document is buffered in memory, so a slow client blocks no
+     * thread.
+     */
     public static void send(Context ctx, JsonDocument document) {
         send(ctx, 200, JSON, document);
     }
 
-    /** As above, with another status and type. */
+    /** Sends a small, buffered JSON document with the given status and content type. */
     public static void send(Context ctx, int status, String contentType, JsonDocument document) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PlainResponse.unchecked(() -> document.writeTo(out));
         PlainResponse.bytes(ctx, status, contentType, out.toByteArray());
     }
 
-    /** Sends a document of any size while it is created, which may block. The response to HEAD has no body. */
+    /** Streams a JSON document of any size as it is generated, which may block. Omits the body for a HEAD request. */
     public static void stream(Context ctx, JsonDocument document, OutputStream client) throws IOException {
         HttpServletResponse response = ctx.res();
         response.setStatus(200);
         response.setContentType(JSON);
         if (Requests.isHead(ctx)) {
-            client.flush(); // or the response would claim a length of 0
+            client.flush(); // avoids Content-Length: 0
             return;
         }
         OutputStream out = new BufferedOutputStream(client, BUFFER_BYTES);

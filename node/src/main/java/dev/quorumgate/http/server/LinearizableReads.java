@@ -15,7 +15,10 @@ import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Reads for the query API and dry runs: each shows every write that was acknowledged before the request, or fails with 503. */
+/**
+ * Performs linearizable reads for the query API and for dry runs. A read reflects every write that was acknowledged
+ * before the request, or fails with 503.
+ */
 public final class LinearizableReads {
     private final StateReader reader;
     private final ReadMemoryBudget memory;
@@ -27,13 +30,13 @@ public final class LinearizableReads {
         this.slots = slots;
     }
 
-    /** Responds from a view. */
+    /** Writes a response from a state view. */
     public interface Use {
-        /** Writes it to {@code out}, by {@link JsonResponse#stream}. */
+        /** Writes the response to {@code out}, using {@link JsonResponse#stream}. */
         void of(StateView groups, OutputStream out) throws IOException;
     }
 
-    /** Answers from the groups that the client may scrape. */
+    /** Responds from a state view that contains only the groups that the client may scrape. */
     public CompletableFuture<Void> answer(Context ctx, Use use) {
         return answerFromAll(
                 ctx,
@@ -41,7 +44,10 @@ public final class LinearizableReads {
                         AccessControl.permitted(Requests.permissions(ctx, groups), groups, Permission.SCRAPE), out));
     }
 
-    /** Answers from the whole view, on a thread of the pool; fails with {@link RequestException} if there is no view, or no slot. */
+    /**
+     * Responds from the unfiltered state view, on the server's thread pool. The future fails with
+     * {@link RequestException} if the linearizable read fails, or too many responses are in progress.
+     */
     public CompletableFuture<Void> answerFromAll(Context ctx, Use use) {
         return reader.linearizable()
                 .exceptionally(failure -> {
@@ -51,14 +57,17 @@ public final class LinearizableReads {
                         groups -> PlainResponse.unchecked(() -> withSlot(ctx, groups, use)), Requests.pool(ctx));
     }
 
-    /** Begins a deletion or a restore from the whole view. The slot and the view are released before its result arrives. */
+    /**
+     * Starts a deletion or restore based on the unfiltered state view. Releases the response slot and the view without
+     * waiting for the result.
+     */
     public <T> CompletableFuture<T> change(Context ctx, Function<StateView, CompletableFuture<T>> begin) {
         CompletableFuture<CompletableFuture<T>> begun = new CompletableFuture<>();
         return answerFromAll(ctx, (groups, out) -> begun.complete(begin.apply(groups)))
                 .thenCompose(released -> begun.join());
     }
 
-    /** Returns the rights of the client by the view of this node. */
+    /** Returns the client's permissions according to this node's latest state view, which may be stale. */
     public Permissions permissions(Context ctx) {
         return Requests.permissions(ctx, reader.latest());
     }

@@ -15,14 +15,16 @@ import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.server.Request;
 
 /**
- * A request in the form that Javalin routes. The Pushgateway routes by the decoded path, while Javalin matches the path as it was sent. So
- * Javalin sees a path that is decoded, lacks the route prefix, and has one spelling.
+ * A request rewritten for routing by Javalin. The Pushgateway routes by the decoded path, whereas Javalin matches the
+ * raw path. This wrapper therefore presents a decoded, canonical path without the route prefix.
  *
- * <p>Javalin sees HEAD as GET, because it would answer HEAD without asking the route; Jetty still sends no body. It does not see the header
- * {@code X-HTTP-Method-Override}, with which a GET could delete a group.
+ * <p>HEAD is presented as GET, because Javalin would respond to HEAD without calling the route; Jetty still omits the
+ * body. The {@code X-HTTP-Method-Override} header is removed, because it would let a GET delete a group.
  */
 public final class NormalizedRequest extends Request.Wrapper {
-    /** Javalin sees this before a path that is not below the route prefix. No {@link #routable} path begins with it. */
+    /**
+     * The marker prepended to paths outside the route prefix. No result of {@link #routable} starts with this marker.
+     */
     public static final String OUTSIDE_PREFIX = "/~outside";
 
     private static final Set<String> ROUTED_METHODS = Set.of("GET", "PUT", "POST", "DELETE", "OPTIONS");
@@ -31,12 +33,16 @@ public final class NormalizedRequest extends Request.Wrapper {
     private final HttpURI uri;
     private final HttpFields headers;
 
-    /** Without the route prefix; empty if the path is not below it, or is malformed. */
+    /** The decoded path without the route prefix, or empty if the path is malformed or outside the prefix. */
     private Optional<RequestPath> path = Optional.empty();
 
     private Optional<RequestException> malformed = Optional.empty();
 
-    /** @param prefix of all paths; empty, or with a leading and without a trailing slash */
+    /**
+     * Wraps and normalizes a request.
+     *
+     * @param prefix the route prefix: either empty, or with a leading slash and no trailing slash
+     */
     NormalizedRequest(Request sent, String prefix) {
         super(sent);
         this.prefix = prefix;
@@ -51,7 +57,7 @@ public final class NormalizedRequest extends Request.Wrapper {
     }
 
     static NormalizedRequest of(Context ctx) {
-        // This is called several times for each request, and a search by attribute takes longer.
+        // Called several times per request, and unwrapping is faster than an attribute lookup.
         ServletRequest ofJetty = ((ServletRequestWrapper) ctx.req()).getRequest();
         return Request.as(((ServletApiRequest) ofJetty).getRequest(), NormalizedRequest.class);
     }
@@ -61,7 +67,7 @@ public final class NormalizedRequest extends Request.Wrapper {
         try {
             whole = RequestPath.decode(rawPath()).withoutLeadingSlashes();
         } catch (RequestException e) {
-            malformed = Optional.of(e); // reported once the password has been checked
+            malformed = Optional.of(e); // reported after authentication
             return OUTSIDE_PREFIX;
         }
         if (!whole.isBelow(prefix)) {
@@ -77,7 +83,7 @@ public final class NormalizedRequest extends Request.Wrapper {
                 : routable(below.withEncodedSlashesAsSeparators().decoded());
     }
 
-    /** Spells a decoded path without the characters that mean something to Jetty or to the patterns of Javalin. */
+    /** Escapes the characters of a decoded path that are special to Jetty or to Javalin's route patterns. */
     public static String routable(String path) {
         StringBuilder routable = new StringBuilder(path.length());
         for (int i = 0; i < path.length(); i++) {
@@ -105,22 +111,29 @@ public final class NormalizedRequest extends Request.Wrapper {
     }
 
     /**
-     * Keeps the servlet layer from ending a request that its HTTP/2 client has cancelled. It would reuse the objects of the {@link Context}
-     * while the handler still waits for the log. Each handler ends in time by itself, and its reads and writes fail anyway.
+     * Ignores the listener, so that the servlet layer does not complete a request that its HTTP/2 client has cancelled.
+     * Completion would recycle the {@link Context}'s objects while the handler is still waiting for the Raft log. Every
+     * handler has its own timeout, and its reads and writes fail anyway.
      */
     @Override
     public void addFailureListener(Consumer<Throwable> listener) {}
 
-    /** Javalin would take a method with the name BEFORE or AFTER for its own handlers of that name. */
+    /**
+     * Returns the HTTP method used for routing. Unsupported methods become OTHER, because Javalin would confuse a
+     * method named BEFORE or AFTER with its own handler types.
+     */
     @Override
     public String getMethod() {
         String method = super.getMethod();
-        return ROUTED_METHODS.contains(method) ? method : method.equals("HEAD") ? "GET" : "OTHER";
+        if (ROUTED_METHODS.contains(method)) {
+return method;
+}
+return method.equals("HEAD") ? "GET" : "OTHER";
     }
 
     /**
-     * The path as the client sent it. For the web server, {@code #} ends the path; for the Pushgateway it is data, since a request line has
-     * no fragment.
+     * Returns the path as the client sent it. Jetty ends the path at {@code #}, but the Pushgateway treats that
+     * character as data, because a request line has no fragment.
      */
     String rawPath() {
         HttpURI sent = getWrapped().getHttpURI();

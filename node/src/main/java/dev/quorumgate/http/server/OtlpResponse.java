@@ -11,18 +11,21 @@ import java.util.Optional;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** Responds to the exporters of OpenTelemetry, in the encoding of their request. */
+/** Sends responses to OpenTelemetry exporters, in the encoding of the request. */
 public final class OtlpResponse {
-    /** The usual base of the paths, and that of Prometheus. */
+    /** The OTLP base paths: the standard path, and the path that Prometheus uses. */
     public static final List<String> BASES = List.of("/v1/", "/api/v1/otlp/v1/");
 
-    /** The statuses of temporary failures after which SDKs would drop their data. */
+    /**
+     * The status codes of temporary failures that SDKs do not retry. They are sent as 503, so that SDKs keep their
+     * data.
+     */
     private static final Set<Integer> NOT_RETRIED = Set.of(
             HttpStatus.REQUEST_TIMEOUT_408, HttpStatus.INTERNAL_SERVER_ERROR_500, HttpStatus.INSUFFICIENT_STORAGE_507);
 
     private OtlpResponse() {}
 
-    /** Returns the encoding of a request; empty if it has another content type. */
+    /** Returns the request's OTLP encoding, or empty if its content type is not an OTLP type. */
     public static Optional<OtlpEncoding> encodingOf(Context ctx) {
         return OtlpEncoding.of(Requests.header(ctx, Header.CONTENT_TYPE));
     }
@@ -36,7 +39,10 @@ public final class OtlpResponse {
         PlainResponse.bytes(ctx, status, encoding.contentType(), encoding.write(response));
     }
 
-    /** A longer pause than a second would be beyond the deadline of some SDKs. */
+    /**
+     * Sends an OTLP error response. {@code Retry-After} is one second, because a longer delay would exceed the deadline
+     * of some SDKs.
+     */
     static void refuse(Context ctx, int status, String text) {
         int sent = NOT_RETRIED.contains(status) ? HttpStatus.SERVICE_UNAVAILABLE_503 : status;
         if (sent == HttpStatus.SERVICE_UNAVAILABLE_503 || sent == HttpStatus.TOO_MANY_REQUESTS_429) {

@@ -7,21 +7,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Suggests the path that the client probably meant, as a second line of the error. */
+/** Suggests the path that the client probably meant, for the second line of a 404 or 405 response. */
 final class PathHint {
     private static final String METRICS = "metrics";
     private static final Set<String> PUSHING = Set.of("PUT", "POST");
     private static final int SHOWN_MAX = 300;
 
-    /** How the paths of other protocols end. */
+    /** The last path segments of other ingestion protocols, such as remote write. */
     private static final Set<String> OF_OTHER_PROTOCOLS = Set.of("write", "push", "import");
 
-    /** Paths that have nothing to do with groups begin with these. */
+    /** Leading segments of paths that are unrelated to groups, and therefore get no hint. */
     private static final Set<String> ELSEWHERE = Set.of("-", "static", "admin", "v2");
 
     private PathHint() {}
 
-    /** The line, with the line feed before it; empty if there is no suggestion. */
+    /** Returns the path suggestion preceded by a newline, or an empty string if there is no suggestion. */
     static String of(Context ctx) {
         String prefix = NormalizedRequest.of(ctx).prefix();
         List<String> components = Arrays.stream(Requests.rawPath(ctx).split("/", -1))
@@ -47,7 +47,7 @@ final class PathHint {
         if (!PUSHING.contains(method)) {
             return "";
         }
-        // Aggregation gateways take labels without a job.
+        // Aggregation gateways accept labels without a job.
         List<String> labels = components.subList(components.indexOf(METRICS) + 1, components.size());
         if (components.contains(METRICS)
                 && !labels.isEmpty()
@@ -61,7 +61,9 @@ final class PathHint {
                 + METRICS + "/job/JOB, then /NAME/VALUE for each further label";
     }
 
-    /** The job first, then the other labels, those before it included. */
+    /**
+     * Builds a grouping key path with the job first, followed by all other labels, including any that preceded the job.
+     */
     private static String group(List<String> components, int job, String prefix) {
         List<String> before = new ArrayList<>(components.subList(0, job));
         before.removeAll(List.of(prefix.replace("/", ""), METRICS, "api", "v1"));

@@ -20,7 +20,7 @@ import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Callback;
 
-/** Writes small responses as the Pushgateway does. None of them occupies a thread while a slow client reads it. */
+/** Sends small responses in the Pushgateway's format. The responses are buffered, so a slow client blocks no thread. */
 public final class PlainResponse {
     public static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
@@ -28,12 +28,12 @@ public final class PlainResponse {
 
     private PlainResponse() {}
 
-    /** Writes a response, or a part of one. */
+    /** An action that writes all or part of a response. */
     public interface Writing {
         void run() throws IOException;
     }
 
-    /** For callbacks, which cannot throw {@link IOException}. */
+    /** Runs a write action and wraps any {@link IOException} in an unchecked exception, for use in callbacks. */
     public static void unchecked(Writing writing) {
         try {
             writing.run();
@@ -42,14 +42,16 @@ public final class PlainResponse {
         }
     }
 
-    /** Responds without a body. */
     public static void empty(Context ctx, int status) {
         ctx.status(status);
         ctx.res().setContentType(null);
         ctx.res().setContentLength(0);
     }
 
-    /** Responds with a body. {@link Context#result} would wait for the client if the body does not fit into the buffer. */
+    /**
+     * Sends a fully buffered body. Avoids {@link Context#result}, which blocks on the client if the body exceeds the
+     * buffer.
+     */
     public static void bytes(Context ctx, int status, String contentType, byte[] body) {
         ctx.status(status);
         contentType(ctx, contentType);
@@ -57,7 +59,7 @@ public final class PlainResponse {
         unchecked(() -> ctx.res().getOutputStream().write(body));
     }
 
-    /** Sets the content type in exactly this spelling; the servlet API would change it. */
+    /** Sets the {@code Content-Type} header verbatim, bypassing the servlet API's normalization. */
     public static void contentType(Context ctx, String type) {
         ServletContextResponse.getServletContextResponse(ctx.res())
                 .getWrapped()
@@ -65,18 +67,18 @@ public final class PlainResponse {
                 .put(HttpHeader.CONTENT_TYPE, type);
     }
 
-    /** Responds with a text, to which no line feed is added. */
+    /** Sends a plain text body, without appending a newline. */
     public static void text(Context ctx, int status, String text) {
         bytes(ctx, status, PLAIN_TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Responds with an error as Go's {@code http.Error} does: the text and a line feed. */
+    /** Sends an error message followed by a newline, like Go's {@code http.Error}. */
     public static void error(Context ctx, int status, String text) {
         ctx.header("X-Content-Type-Options", "nosniff");
         text(ctx, status, ControlCharacters.escape(text) + "\n");
     }
 
-    /** Sends the response as written so far, and ends it. */
+    /** Flushes and completes the response asynchronously. */
     static CompletableFuture<Void> sendNow(Context ctx) {
         Callback.Completable sent = new Callback.Completable();
         try {
@@ -88,18 +90,18 @@ public final class PlainResponse {
     }
 
     /**
-     * Aborts the response, so that the client notices that it is incomplete. HTTP/2 can reset the one stream; with HTTP/1.1 the connection
-     * must be closed.
+     * Aborts the response, so that the client can tell that it is incomplete. Resets the stream with HTTP/2, and closes
+     * the connection with HTTP/1.1.
      */
     static void abort(Request request) {
         Connection connection = request.getConnectionMetaData().getConnection();
         if (connection instanceof HTTP2Connection http2) {
             int id = Integer.parseInt(request.getId());
             Stream stream = http2.getSession().getStream(id);
-            if (stream != null) { // or the client has reset it
+            if (stream != null) { // null if the client has reset the stream
                 Callback.Completable sent = new Callback.Completable();
                 stream.reset(new ResetFrame(id, ErrorCode.INTERNAL_ERROR.code), sent);
-                // A client that reads nothing does not receive this, and the write would stay blocked.
+                // A client that has stopped reading never receives the reset, and the write would stay blocked.
                 Futures.whenDone(sent.orTimeout(ABORT_SECONDS, TimeUnit.SECONDS), (done, failure) -> {
                     if (failure instanceof TimeoutException) {
                         connection.getEndPoint().close();

@@ -9,8 +9,8 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Writes errors as text for requests that do not reach Javalin. Jetty itself would send HTML, for example if the request line is
- * malformed or the headers are too long.
+ * Writes plain text errors instead of Jetty's HTML for requests that never reach Javalin, for example because the
+ * request line is malformed or the headers are too long.
  */
 final class PlainTextErrorHandler {
     private PlainTextErrorHandler() {}
@@ -26,7 +26,7 @@ final class PlainTextErrorHandler {
         Content.Sink.write(response, true, text + "\n", callback);
     }
 
-    /** Adds what Jetty does not say. */
+    /** Returns an explanation to append to Jetty's bare status line, or an empty string if the status needs none. */
     private static String hint(int code) {
         return switch (code) {
             case HttpStatus.BAD_REQUEST_400 ->

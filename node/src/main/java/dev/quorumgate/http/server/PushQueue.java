@@ -15,34 +15,48 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Admission control for requests that write. Each holds a {@link QueueTicket}, and waits in the order of arrival for its turn: the permission to use
- * the memory that parsing and storing take. A waiting request has no thread, and only its headers have been parsed, so a burst costs latency but
- * little heap. Other requests, such as health checks and scrapes, do not wait here.
+ * Admission control for write requests. Each request holds a {@link QueueTicket}, and waits in arrival order for a
+ * permit to use the memory needed for parsing and storing. A waiting request has no thread, and only its headers have
+ * been parsed, so a burst increases latency but uses little heap. Other requests, such as health checks and scrapes,
+ * bypass the queue.
  *
- * <p>Jetty's QoSHandler counts requests, not their memory, and clients with slow bodies or wrong passwords would take all its slots.
+ * <p>Jetty's QoSHandler is unsuitable: it counts requests rather than memory, and clients with slow bodies or wrong
+ * passwords would take all its slots.
  *
- * <p>Thread-safe. The lock of the queue also guards its tickets. Handlers run, and futures complete, without it.
+ * <p>Thread-safe. The queue's lock also guards its tickets. Handlers run, and futures complete, outside the lock.
  */
 public final class PushQueue {
-    /** With more, a log entry would only take longer. */
+    /**
+     * The maximum number of requests that hold a permit. More concurrency would only make each Raft log entry take
+     * longer.
+     */
     private static final int UNDER_WAY_MAX = 512;
 
-    /** The objects of a request in Jetty, in Javalin and here. */
+    /** The fixed memory overhead of a request in Jetty, Javalin and this queue. */
     private static final long REQUEST_BYTES = 12 << 10;
 
-    /** A body is held as metric families, and again as a command, with the grouping labels on each metric. */
+    /**
+     * The estimated heap usage per body byte. A body is held both as metric families and as a command, which repeats
+     * the grouping labels on each metric.
+     */
     private static final int BYTES_PER_BODY_BYTE = 4;
 
     private static final int USUAL_COMPRESSION = 10;
 
-    /** It takes so many large requests to keep small ones waiting. The limits on parsers and commands bound their real size. */
+    /**
+     * The number of large requests needed to exhaust the budget and delay small requests. The parser and command limits
+     * bound their actual memory.
+     */
     private static final int LARGE_AT_ONCE = 4;
 
     private final long bytesMax;
     private final int waitingMax;
     private final Queue<QueueTicket> ready = new PriorityQueue<>(Comparator.comparingLong(QueueTicket::arrival));
 
-    /** What waiting requests still expect from their clients, with the oldest first. */
+    /**
+     * The tickets that may be evicted because their clients have not yet sent expected data, oldest first. Each future
+     * completes when the data arrives.
+     */
     private final Map<QueueTicket, CompletableFuture<?>> silent = new LinkedHashMap<>();
 
     private long arrivals;
@@ -51,12 +65,17 @@ public final class PushQueue {
     private int underWay;
     private long usedBytes;
 
-    /** Only one request at a time is in the queue of the executor, so that reads do not wait behind many. */
+    /**
+     * True while a request is in the executor's queue. Requests are submitted one at a time, so that reads do not wait
+     * behind many writes.
+     */
     private boolean isStarting;
 
     /**
-     * @param bytesMax memory for the requests that have their turn
-     * @param waitingMax further requests are refused
+     * Creates an empty queue.
+     *
+     * @param bytesMax the memory budget for requests that hold a permit
+     * @param waitingMax the maximum number of waiting requests; further requests are rejected
      */
     public PushQueue(long bytesMax, int waitingMax) {
         this.bytesMax = bytesMax;
@@ -68,13 +87,16 @@ public final class PushQueue {
         return new QueueTicket(this, body, executor);
     }
 
-    /** Returns the estimated memory of a request during its turn. */
+    /** Returns the estimated memory that a request uses while it is parsed and stored. */
     long bytesFor(long bodyBytes, boolean isCompressed) {
         long estimate = BYTES_PER_BODY_BYTE * bodyBytes * (isCompressed ? USUAL_COMPRESSION : 1);
         return REQUEST_BYTES + Math.min(estimate, bytesMax / LARGE_AT_ONCE);
     }
 
-    /** Changes the state and the estimated memory of a ticket. Nothing else counts tickets, so the counters always agree with their states. */
+    /**
+     * Changes a ticket's state and estimated memory. Only this method counts tickets, so the counters always match the
+     * ticket states.
+     */
     synchronized void move(QueueTicket ticket, State state, long bytes) {
         if (ticket.state().isWaiting()) {
             waiting--;
@@ -108,7 +130,10 @@ public final class PushQueue {
         return waitingMax;
     }
 
-    /** Charges early bytes to the empty slots of the queue, and returns whether there were enough. */
+    /**
+     * Charges body bytes that arrive before a request's permit to the queue's free slots, and returns whether enough
+     * slots were free.
+     */
     synchronized boolean tryToBuffer(long earlyBytes) {
         boolean fits = waiting + (bufferedBytes + earlyBytes) / ServerLimits.Connections.PLAIN_BYTES <= waitingMax;
         if (fits) {
@@ -128,7 +153,10 @@ public final class PushQueue {
         });
     }
 
-    /** Refuses silent requests until an attempt succeeds, and returns whether one did. Attempts hold the lock, and refusals do not. */
+    /**
+     * Evicts requests whose clients are inactive until {@code attempt} succeeds, and returns whether it succeeded.
+     * Attempts run under the lock, and evicted requests are rejected outside it.
+     */
     boolean displaceSilentUntil(BooleanSupplier attempt) {
         while (true) {
             CompletableFuture<?> oldest;
@@ -151,7 +179,7 @@ public final class PushQueue {
                 others + " other pushes are waiting on this node; nothing was stored, try again soon");
     }
 
-    /** Gives the oldest queued ticket its turn, if it fits. The caller must not hold the lock. */
+    /** Grants a permit to the oldest queued ticket, if the limits allow. The caller must not hold the lock. */
     void startNext() {
         QueueTicket next;
         synchronized (this) {
@@ -179,7 +207,9 @@ public final class PushQueue {
         action.run();
     }
 
-    /** Returns whether nothing is counted, as it must be when all requests have ended. */
+    /**
+     * Returns whether the queue holds no tickets and no memory, which must be true once all requests have completed.
+     */
     synchronized boolean isIdle() {
         return waiting == 0
                 && underWay == 0
@@ -189,12 +219,12 @@ public final class PushQueue {
                 && silent.isEmpty();
     }
 
-    /** Returns the number of requests that wait for their turn. */
+    /** Returns the number of requests that are waiting for a permit. */
     public synchronized int waiting() {
         return waiting;
     }
 
-    /** Returns the estimated memory of the requests that have their turn. */
+    /** Returns the estimated memory of the requests that hold a permit. */
     public synchronized long usedBytes() {
         return usedBytes;
     }

@@ -13,7 +13,10 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** Passes a request that writes to Javalin when the {@link PushQueue} says so, and any other at once. It gets a {@link NormalizedRequest}. */
+/**
+ * A Jetty handler that delays write requests until the {@link PushQueue} admits them, and passes all other requests to
+ * Javalin immediately. Expects a {@link NormalizedRequest}.
+ */
 public final class PushQueueHandler extends Handler.Wrapper {
     private static final String TICKET = QueueTicket.class.getName();
 
@@ -21,7 +24,12 @@ public final class PushQueueHandler extends Handler.Wrapper {
     private final RequestBodies bodies;
     private final Function<Request, CompletableFuture<Boolean>> admission;
 
-    /** @param admission checks the password of a request, so that the wait for that is cheap as well */
+    /**
+     * Creates the handler.
+     *
+     * @param admission authenticates a request before it enters Javalin, so that waiting for the password check also
+     *     uses little memory
+     */
     public PushQueueHandler(ServerLimits limits, Function<Request, CompletableFuture<Boolean>> admission) {
         this.queue = limits.pushes();
         this.bodies = limits.bodies();
@@ -37,7 +45,7 @@ public final class PushQueueHandler extends Handler.Wrapper {
                 bodies.memory().newReservation(),
                 request.getConnectionMetaData().getConnector().getExecutor());
         ticket.announce(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
-        // A request that waits is not idle. Jetty would fail it, and after half a second if the node is stopping.
+        // A queued request is not idle. Jetty would time it out, during shutdown after only half a second.
         request.addIdleTimeoutListener(timeout -> false);
         request.setAttribute(TICKET, ticket);
         ticket.enqueue(
@@ -47,7 +55,10 @@ public final class PushQueueHandler extends Handler.Wrapper {
         return true;
     }
 
-    /** With HTTP/2, the start of a paused body is on the heap, and not in the socket. */
+    /**
+     * Reserves the initial memory for a request body. With HTTP/2, the first bytes of a paused body are buffered on the
+     * heap rather than in the socket, so they are charged to the queue.
+     */
     private CompletableFuture<Boolean> makeRoom(Request request, QueueTicket ticket) {
         CompletableFuture<Boolean> room = bodies.makeRoom(request, ticket).thenApply(granted -> true);
         if (!room.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
@@ -70,24 +81,27 @@ public final class PushQueueHandler extends Handler.Wrapper {
             if (!super.handle(request, response, callback)) {
                 Response.writeError(request, response, callback, HttpStatus.NOT_FOUND_404);
             }
-        } catch (Throwable failure) { // as Jetty treats a handler that throws
+        } catch (Throwable failure) { // mirrors Jetty's treatment of a handler that throws
             Response.writeError(request, response, callback, failure);
         }
     }
 
-    /** Refuses a deletion that found the queue full. A push is refused when its body is read, so that it counts as a refused push. */
+    /**
+     * Rejects a DELETE request that found the queue full. A push is instead rejected when its body is read, so that it
+     * counts as a refused push.
+     */
     public static void refuseDeletionWithoutTurn(Context ctx) {
         if (ctx.method().equals(HandlerType.DELETE)) {
             ticketOf(Requests.sent(ctx)).ifPresent(QueueTicket::requireTurn);
         }
     }
 
-    /** Closes the ticket of a request before its response is sent, because the client may be slow to read that. */
+    /** Closes a request's queue ticket. Call this before sending the response, which the client may be slow to read. */
     public static void closeTicket(Context ctx) {
         ticketOf(Requests.sent(ctx)).ifPresent(QueueTicket::close);
     }
 
-    /** Returns the ticket of a request; empty for one that only reads. */
+    /** Returns a request's queue ticket, or empty for a read request. */
     static Optional<QueueTicket> ticketOf(Request request) {
         return Optional.ofNullable((QueueTicket) request.getAttribute(TICKET));
     }

@@ -6,21 +6,21 @@ import io.javalin.http.Context;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the query of a request. */
+/** Reads and validates the query parameters of a request. */
 public final class QueryParameters {
     private QueryParameters() {}
 
     /**
-     * The parameters, by name.
+     * Parses the query parameters of a request.
      *
-     * @param known the parameters that exist
-     * @throws InvalidParameterException if the query has another one
+     * @param known the names of the allowed parameters
+     * @throws InvalidParameterException if the query contains any other parameter
      */
     public static Parameters of(Context ctx, String... known) throws InvalidParameterException {
         return Parameters.of(all(ctx), known);
     }
 
-    /** All parameters, unchecked. */
+    /** Returns all query parameters, without validating their names. */
     public static Map<String, List<String>> all(Context ctx) {
         String query = ctx.queryString();
         return QueryString.parameters(query == null ? "" : query);

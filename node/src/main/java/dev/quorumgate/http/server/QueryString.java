@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Parses the query of a URL, {@code a=1&b=2}. */
+/** Parses a URL query string such as {@code a=1&b=2}. */
 public final class QueryString {
     private QueryString() {}
 
     /**
-     * The values of a parameter, in their order. The web server's own parser takes quadratic time for a name that is repeated, and a query
-     * may be long. Malformed escapes are kept as they are.
+     * Returns all values of a query parameter, in order, leaving malformed escapes undecoded. Jetty's parser is
+     * unsuitable, because it takes quadratic time for a repeated name and a query may be long.
      *
-     * @param query empty for none
+     * @param query the query string, which may be empty
      */
     public static List<String> values(String query, String name) {
         List<String> values = new ArrayList<>();
@@ -28,7 +28,7 @@ public final class QueryString {
         return values;
     }
 
-    /** All parameters by name, their values in their order. */
+    /** Returns all query parameters by name, each with its values in order. */
     public static SortedMap<String, List<String>> parameters(String query) {
         SortedMap<String, List<String>> parameters = new TreeMap<>();
         for (String parameter : query.split("&", -1)) {

@@ -9,30 +9,46 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The claim of one request to a turn in the {@link PushQueue}. A request yields its turn while it waits for its client, so slow clients delay no
- * others. The price is a second wait, in which the ticket keeps its original position.
+ * Tracks one request in the {@link PushQueue}, where it waits for a permit to run. A request yields its permit while it
+ * waits for its client, so that slow clients do not delay others. It must then queue again, but keeps its original
+ * position.
  *
- * <p>The handler of an enqueued ticket always runs, even if the ticket was rejected or closed, because it sends the response. So those two facts are
- * flags beside the {@link State}.
+ * <p>The handler of an enqueued ticket always runs, even if the ticket was rejected or closed, because the handler
+ * sends the response. Rejection and closure are therefore flags, separate from the {@link State}.
  *
- * <p>A request calls its ticket one step after another, on any threads; only {@link #close} may come at any time. The state is guarded by the lock
- * of the queue.
+ * <p>Calls for one request must be sequential, but may come from any thread; only {@link #close} may be called
+ * concurrently. The queue's lock guards the state.
  */
 public final class QueueTicket {
-    /** A larger body counts once it has arrived. Otherwise a client could keep others waiting by announcing one. */
+    /**
+     * The largest declared body length that is charged in advance. A larger body is charged after it arrives, so that a
+     * client cannot delay others merely by declaring a length.
+     */
     private static final long ANNOUNCED_MAX = 64 << 10;
 
-    /** How the queue counts a ticket. Only {@link PushQueue#move} changes it. */
+    /**
+     * The lifecycle state of a ticket, which determines how the queue counts it. Only {@link PushQueue#move} changes
+     * the state.
+     */
     enum State {
-        /** Not enqueued yet. Next is {@link #ADMITTING}, or {@link #UNCOUNTED} if the queue is full. */
+        /** Not yet enqueued. Moves to {@link #ADMITTING}, or to {@link #UNCOUNTED} if the queue is full. */
         NEW,
-        /** Waits for authentication or its first memory. Next is {@link #QUEUED}, or {@link #UNCOUNTED} if it will be rejected. */
+        /**
+         * Waiting for authentication or the initial body memory. Moves to {@link #QUEUED}, or to {@link #UNCOUNTED} if
+         * the request will be rejected.
+         */
         ADMITTING,
-        /** Waits for its turn. Next is {@link #RUNNING}, or {@link #UNCOUNTED} if it has been closed. */
+        /** Waiting for a permit. Moves to {@link #RUNNING}, or to {@link #UNCOUNTED} if the ticket has been closed. */
         QUEUED,
-        /** Has its turn, and its bytes count. Next is {@link #UNCOUNTED}, or this state with the real size of its body. */
+        /**
+         * Holding a permit, and charged to the memory budget. Moves to {@link #UNCOUNTED}, or re-enters this state with
+         * the actual body size.
+         */
         RUNNING,
-        /** Waits for its client, was rejected, or has ended. It resumes as {@link #QUEUED}, or as {@link #RUNNING} with a brief body. */
+        /**
+         * Waiting for the client, rejected or completed. Resumes as {@link #QUEUED}, or as {@link #RUNNING} if the body
+         * is too short to pause.
+         */
         UNCOUNTED;
 
         boolean isWaiting() {
@@ -48,13 +64,13 @@ public final class QueueTicket {
     private boolean isRefused;
     private boolean isClosed;
 
-    /** The estimated memory of the request during its turn. */
+    /** The estimated memory of the request while it holds a permit. */
     private long bytes;
 
     private long bufferedBytes;
     private boolean isCompressed;
 
-    /** Its position in the order of arrival. */
+    /** The request's position in arrival order. */
     private long arrival;
 
     private Runnable onTurn = () -> {};
@@ -68,9 +84,9 @@ public final class QueueTicket {
     }
 
     /**
-     * Describes the body, before the ticket is {@link State#QUEUED}.
+     * Estimates the request's memory from its declared body. Must be called before the ticket is {@link State#QUEUED}.
      *
-     * @param announcedBytes its length; negative if that is unknown
+     * @param announcedBytes the declared body length, or a negative value if unknown
      */
     public void announce(long announcedBytes, boolean isCompressed) {
         this.isCompressed = isCompressed;
@@ -78,10 +94,12 @@ public final class QueueTicket {
     }
 
     /**
-     * Runs the handler when it is the turn of this request. A request that will only be rejected needs no turn.
+     * Queues the request, and runs {@code handler} once the request has a permit. If the request will be rejected, the
+     * handler runs without a permit.
      *
-     * @param isAdmitted completes when the client has been authenticated, or with false if that has failed
-     * @param makeRoom called after that. Its result completes when the body may be read, or with false if it will not be
+     * @param isAdmitted completes with whether the client was authenticated
+     * @param makeRoom reserves body memory after authentication; its future completes with true when the body may be
+     *     read, or with false if the body will not be read
      */
     public void enqueue(
             CompletableFuture<Boolean> isAdmitted, Supplier<CompletableFuture<Boolean>> makeRoom, Runnable handler) {
@@ -112,20 +130,23 @@ public final class QueueTicket {
         return true;
     }
 
-    /** Offers the slot of this ticket to others until the client is heard. If one needs it, the future fails with {@link RequestException}. */
+    /**
+     * Allows other requests to take this ticket's queue slot until the given future reports data from the client. If
+     * the ticket is evicted, the future fails with {@link RequestException}.
+     */
     public void offerUntil(CompletableFuture<?> heard) {
         queue.markSilentUntil(this, heard);
     }
 
     /**
-     * Counts bytes that the client may send before its turn, as with HTTP/2. They use the memory of empty slots in the queue. Call it at most once,
-     * while the ticket is {@link State#ADMITTING}.
+     * Reserves memory for body bytes that the client may send before the request has a permit, as with HTTP/2. The
+     * bytes are charged to the queue's free slots. Call this at most once, while the ticket is {@link State#ADMITTING}.
      *
-     * @throws RequestException if too few slots are empty
+     * @throws RequestException if too few slots are free
      */
     public void buffer(long earlyBytes) {
         if (earlyBytes <= ServerLimits.Connections.PLAIN_BYTES) {
-            return; // its own slot covers that
+            return; // covered by the ticket's own slot
         }
         if (!queue.displaceSilentUntil(() -> queue.tryToBuffer(earlyBytes))) {
             isRefused = true;
@@ -134,14 +155,14 @@ public final class QueueTicket {
         bufferedBytes = earlyBytes;
     }
 
-    /** Fails with {@link RequestException} if the queue was full. */
+    /** Throws {@link RequestException} if the request was rejected because the queue was full. */
     public void requireTurn() {
         if (isRefused) {
             throw PushQueue.full(queue.waitingMax());
         }
     }
 
-    /** Lets others run while the request waits for its client. */
+    /** Releases the permit, so that other requests can run while this request waits for its client. */
     public void yieldTurn() {
         synchronized (queue) {
             endTurn();
@@ -150,14 +171,15 @@ public final class QueueTicket {
     }
 
     /**
-     * Counts the request with the body that it really has. If it has yielded, it waits for another turn, ahead of later requests. It keeps the
-     * memory of its body until then, so bodies are read no faster than they are stored.
+     * Charges the request for its actual body size, and returns a future that completes when the request may continue.
+     * A request that yielded its permit queues again, ahead of later requests. It keeps its body reservation meanwhile,
+     * so that bodies are read no faster than they are stored.
      */
     public CompletableFuture<Void> resume(int bodyBytes) {
         long realBytes = queue.bytesFor(bodyBytes, isCompressed);
         boolean runsNow;
         synchronized (queue) {
-            // A brief body cannot be paused, so its memory must be free for the next one.
+            // Tiny bodies are never paused, so this body's memory must be released for the next one.
             runsNow = state == State.RUNNING || bodyBytes <= RequestBodies.BRIEF_MAX;
             if (runsNow) {
                 queue.move(this, stateInTurn(), realBytes);
@@ -176,7 +198,10 @@ public final class QueueTicket {
         return turn;
     }
 
-    /** Frees the turn and the memory of the body for good. A waiting ticket keeps its slot until its handler is due. Idempotent. */
+    /**
+     * Releases the permit and the body reservation permanently. A waiting ticket keeps its queue slot until its handler
+     * is dispatched. Idempotent.
+     */
     public void close() {
         synchronized (queue) {
             isClosed = true;
@@ -236,19 +261,22 @@ public final class QueueTicket {
         this.bytes = bytes;
     }
 
-    /** A closed ticket runs uncounted, because nothing would end its turn. */
+    /**
+     * Returns the state that the ticket enters when it is dispatched. A closed ticket runs without a permit, because
+     * nothing would release the permit.
+     */
     State stateInTurn() {
         return isClosed ? State.UNCOUNTED : State.RUNNING;
     }
 
-    /** Returns the bytes that {@link #buffer} has counted, and forgets them. */
+    /** Resets the number of bytes reserved by {@link #buffer}, and returns the previous value. */
     long releaseBuffer() {
         long released = bufferedBytes;
         bufferedBytes = 0;
         return released;
     }
 
-    /** Records the time in the queue, and returns the action that has waited. */
+    /** Records the time spent in the queue, and returns the action to run now that the request has a permit. */
     Runnable endWait() {
         waited = waited.plusNanos(System.nanoTime() - queuedAtNanos);
         return onTurn;

@@ -20,37 +20,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory that reads use beyond the groups: the cache of scrapes, and the replaced groups that the views of unfinished responses keep on
- * the heap. Both are released when the heap is nearly full. Thread-safe.
+ * Limits the memory that reads use in addition to the current state: the scrape cache, and replaced groups that
+ * in-flight responses retain through their state views. Both are released when the heap is nearly full. Thread-safe.
  */
 public final class ReadMemoryBudget {
     private static final Logger logger = LoggerFactory.getLogger(ReadMemoryBudget.class);
 
-    /** The estimated size of the buffers of a response. */
+    /** The estimated buffer memory of one response. */
     private static final int RESPONSE_BYTES = 160 << 10;
 
-    /** How long to wait for the aborted responses to end. */
+    /** How long to wait for aborted responses to terminate. */
     private static final Duration ABORT_TIMEOUT = Duration.ofMillis(200);
 
     private final ScrapeCache cache;
     private final long oldViewBytesMax;
 
-    /** The unfinished responses, each with a signal for its end. */
+    /** The in-flight responses, each with a latch that opens when the response terminates. */
     private final Map<HeldView, CountDownLatch> responses = new ConcurrentHashMap<>();
 
-    /** Sends a response. */
+    /** An action that sends a response. */
     public interface Sending {
         void run() throws IOException;
     }
 
     /**
-     * A view that is in use.
+     * A state view that a reader is keeping on the heap.
      *
-     * @param release ends that use soon; called by another thread, perhaps after it has ended
+     * @param release makes the reader drop the view soon; called from another thread, possibly after the reader has
+     *     finished
      */
     public record HeldView(StateView view, Runnable release) {}
 
-    /** A view, with the size of everything that has been replaced since. */
+    /** An outdated state view, with the estimated size of the data that has been replaced since. */
     private record OldView(WeakReference<StateView> view, long replacedBytes) {
         long keptBytes() {
             return view.refersTo(null) ? 0 : replacedBytes;
@@ -66,7 +67,11 @@ public final class ReadMemoryBudget {
         return cache;
     }
 
-    /** Sends a response from a view. {@code abort} makes the sending fail. */
+    /**
+     * Sends a response, and tracks the state view that the response retains until it completes.
+     *
+     * @param abort makes the send fail; called if the view's memory is needed
+     */
     public void hold(StateView view, Runnable abort, Sending sending) throws IOException {
         HeldView response = new HeldView(view, abort);
         CountDownLatch ended = new CountDownLatch(1);
@@ -80,11 +85,11 @@ public final class ReadMemoryBudget {
     }
 
     /**
-     * Empties the cache, and releases the oldest views until the others keep little.
+     * Clears the scrape cache, and releases the oldest state views until the remaining views fit their budget.
      *
-     * @param others the views that are held apart from responses
-     * @return the estimated memory that readers held at the latest full collection. A released view counts until it has been collected,
-     *     because the thread of an aborted response refers to it for a moment longer
+     * @param others the views retained by readers other than responses
+     * @return a supplier of the estimated memory that readers retained at the latest full GC. A released view counts
+     *     until it is collected, because the thread of an aborted response still references it briefly
      */
     public LongSupplier giveWay(StateView latest, List<HeldView> others) {
         cache.giveWay();
@@ -107,7 +112,9 @@ public final class ReadMemoryBudget {
                 views.stream().mapToLong(OldView::keptBytes).max().orElse(0) + (long) RESPONSE_BYTES * responses.size();
     }
 
-    /** Waits for the end of a response, so that the next collection is likely to free its view. */
+    /**
+     * Releases a state view and waits for its response to terminate, so that the next GC is likely to free the view.
+     */
     private void release(HeldView held, long deadlineNanos) {
         CountDownLatch ended = responses.get(held);
         held.release.run();

@@ -24,20 +24,23 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads request bodies as they arrive. No thread waits for them, and all of them share the {@link BodyMemoryBudget}.
+ * Reads request bodies asynchronously, without blocking a thread. All bodies share one {@link BodyMemoryBudget}.
  *
- * <p>Jetty's own handlers for this (EagerContentHandler, SizeLimitHandler, MinimumDataRateHandler) limit each request by itself. But a node
- * runs out of memory by the sum of them, when thousands of clients each send most of a body and then stop. They also read the body of a client
- * that has asked with {@code Expect: 100-continue} whether to send it at all.
+ * <p>Jetty's EagerContentHandler, SizeLimitHandler and MinimumDataRateHandler only limit individual requests, so a node
+ * would still run out of memory if thousands of clients each sent most of a body and then stalled. Those handlers also
+ * read the body of a client that first asks for approval with {@code Expect: 100-continue}.
  */
 public final class RequestBodies {
-    /** The rest of a refused body is read up to this size. */
+    /** The maximum number of bytes to read and discard from the body of a rejected request. */
     private static final long DISCARDED_MAX = 64 << 20;
 
-    /** Memory for an announced body is allocated at once up to this size. */
+    /** The maximum initial buffer size for a body with a declared length. */
     private static final int FIRST_CAPACITY_MAX = 64 << 10;
 
-    /** A body of up to this size is never paused. TCP sends about so much at once, so it has usually arrived with its headers. */
+    /**
+     * The maximum size of a tiny body, which is never paused. TCP sends about this much in one burst, so the body has
+     * usually arrived with the headers.
+     */
     static final int BRIEF_MAX = 16 << 10;
 
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
@@ -45,14 +48,14 @@ public final class RequestBodies {
     private static final String ARRIVING = RequestBodies.class.getName();
 
     /**
-     * How slowly bodies may arrive.
+     * The minimum rate at which a request body must arrive.
      *
-     * @param grace time for any body
-     * @param bytesPerSecond after that, on average
-     * @param slowAfter how far a body may fall behind that rate; if it is slower, it may be refused in favour of others
+     * @param grace the time allowed for every body, regardless of its size
+     * @param bytesPerSecond the average rate required after the grace period
+     * @param slowAfter how far a body may lag behind the rate before it may be rejected to free memory for others
      */
     public record Pace(Duration grace, long bytesPerSecond, Duration slowAfter) {
-        /** A body of 8 MiB may take five minutes. */
+        /** The default rate, which allows about five minutes for an 8 MiB body. */
         public static final Pace DEFAULT = new Pace(Duration.ofSeconds(30), 32 << 10, Duration.ofSeconds(2));
 
         long nanosFor(long bytes) {
@@ -65,7 +68,9 @@ public final class RequestBodies {
     private final Pace pace;
 
     /**
-     * @param memoryBytes for all bodies that have not arrived completely
+     * Creates the body reader.
+     *
+     * @param memoryBytes the memory budget shared by all partially received bodies
      */
     public RequestBodies(BodyLimit limit, long memoryBytes, Pace pace) {
         this.limit = limit;
@@ -74,8 +79,8 @@ public final class RequestBodies {
     }
 
     /**
-     * The body of a request, which is read on demand. The future of that completes on a thread that may block. It fails with {@link
-     * RequestException} if the body is too large, too slow or incomplete, or if there is no memory for it.
+     * Returns the request's body, which is read on demand. The read completes on a thread that may block. It fails with
+     * {@link RequestException} if the body is too large, too slow or incomplete, or if no memory is available.
      */
     public RawBody of(Context ctx) {
         Request request = Requests.sent(ctx);
@@ -90,7 +95,10 @@ public final class RequestBodies {
         return memory;
     }
 
-    /** Waits for the first memory of a body. That happens before its turn, because a request takes far less memory outside of Javalin. */
+    /**
+     * Reserves the initial memory for a body. The request waits for this memory before it gets its queue permit,
+     * because a request uses far less memory outside Javalin.
+     */
     CompletableFuture<Void> makeRoom(Request request, QueueTicket ticket) {
         long announced = announced(request);
         return isBrief(announced) || announced > limit.bytes()
@@ -99,7 +107,7 @@ public final class RequestBodies {
     }
 
     private static long announced(Request request) {
-        boolean isChunked = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING); // then a length does not count
+        boolean isChunked = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING); // overrides Content-Length
         boolean isStream = request.getLength() < 0
                 && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2
                 && (request.getMethod().equals("PUT") || request.getMethod().equals("POST"));
@@ -135,8 +143,8 @@ public final class RequestBodies {
     }
 
     /**
-     * Closes the connection after a request with two lengths. A proxy may have used the other one, and would take a different byte for the
-     * start of the next request.
+     * Closes the connection after a request with both {@code Transfer-Encoding} and {@code Content-Length}. A proxy may
+     * have used the other header, and would then disagree about where the next request starts.
      */
     public static void closeIfLengthIsAmbiguous(Context ctx) {
         if (ctx.header(Header.TRANSFER_ENCODING) != null && ctx.header(Header.CONTENT_LENGTH) != null) {
@@ -145,9 +153,9 @@ public final class RequestBodies {
     }
 
     /**
-     * Reads the rest of the body of a refused request, and drops it. Many clients, Python's among them, read the response only when they have
-     * sent everything, and would otherwise get a broken pipe in its place. The response is sent meanwhile. If the body does not arrive, the
-     * web server closes the connection.
+     * Reads and discards the remaining body of a rejected request, while the response is sent. Many clients, including
+     * Python's, read the response only after sending the whole body, and would otherwise see a broken pipe instead. If
+     * the body does not arrive, Jetty closes the connection.
      */
     public void discardIfRefused(Context ctx) {
         if (ctx.statusCode() < 400) {
@@ -169,12 +177,12 @@ public final class RequestBodies {
                 .exceptionally(failure -> null);
     }
 
-    /** A body on its way. */
+    /** Reads one request body chunk by chunk without blocking, and enforces the minimum data rate. */
     private abstract class Arriving implements Runnable {
         final CompletableFuture<Void> arrived = new CompletableFuture<>();
         private final long begun = NanoTime.now();
         private final Request request;
-        // Asked for now: a request that is answered has neither.
+        // Captured up front, because a completed request no longer provides them.
         private final Scheduler scheduler;
         private final Executor pool;
         private long length;
@@ -182,7 +190,7 @@ public final class RequestBodies {
         private boolean isOver;
         private Scheduler.@Nullable Task timer;
 
-        /** A part that was read, and waits for its memory. */
+        /** A chunk that has been read and is waiting for memory. */
         private Content.@Nullable Chunk held;
 
         Arriving(Request request) {
@@ -191,13 +199,15 @@ public final class RequestBodies {
             this.pool = request.getComponents().getExecutor();
         }
 
-        /** Takes a part of the body, or throws {@link RequestException}. */
+        /** Consumes a chunk of the body, or throws {@link RequestException} to reject the request. */
         abstract void take(ByteBuffer part);
 
-        /** Called before the first wait, when a part of the body may have arrived. */
+        /** Called before the reader first waits for data or memory. Part of the body may already have arrived. */
         abstract void beginToWait();
 
-        /** Asks for the memory to take a part, or throws {@link RequestException}. Reading pauses until the future completes. */
+        /**
+         * Reserves memory for a chunk, or throws {@link RequestException}. Reading pauses until the future completes.
+         */
         CompletableFuture<Void> roomFor(int partBytes) {
             return NOW;
         }
@@ -205,12 +215,12 @@ public final class RequestBodies {
         /** Called before each wait for the client; may throw {@link RequestException}. */
         void awaitClient() {}
 
-        /** Returns the time that does not count against the client. */
+        /** Returns the time spent waiting for memory, which does not count toward the body timeout. */
         long pausedNanos() {
             return 0;
         }
 
-        /** Reads what is there. Called again by the web server when there is more. */
+        /** Reads the available data. Jetty calls this method again when more data arrives. */
         @Override
         public final void run() {
             Throwable failure = null;
@@ -223,14 +233,13 @@ public final class RequestBodies {
                     if (!readAvailable()) {
                         return;
                     }
-                } catch (Throwable e) { // of the client, or ours: either way there is a response
+                } catch (Throwable e) { // client errors and internal errors both get a response
                     failure = e;
                 }
                 isOver = true;
             }
             if (hasWaited) {
-                // This is a thread of the web server, which must not block: it reports failed writes only when it is
-                // free.
+                // This Jetty thread must not block, because it reports failed writes only when it is free.
                 Throwable reason = failure;
                 pool.execute(() -> complete(reason));
             } else {
@@ -238,9 +247,9 @@ public final class RequestBodies {
             }
         }
 
-        /** Stops reading. */
+        /** Stops reading, and fails the read with the given cause. */
         final void giveUp(Throwable reason) {
-            // Not on this thread, which may hold the lock of another body.
+            // Switch threads, because the caller may hold another body's lock.
             pool.execute(() -> {
                 synchronized (this) {
                     if (isOver) {
@@ -340,7 +349,10 @@ public final class RequestBodies {
             return isBrief(announced) ? NOW : reservation.growTo(capacityFor(partBytes), announced);
         }
 
-        /** The array doubles when it is full, up to the length of the body. */
+        /**
+         * Returns the buffer capacity needed to append a chunk. A full buffer doubles, up to the body's declared length
+         * or the size limit.
+         */
         private int capacityFor(int partBytes) {
             int needed = bytes.length() + partBytes;
             int capacity = bytes.array().length;
@@ -396,7 +408,7 @@ public final class RequestBodies {
 
         @Override
         void beginToWait() {
-            sent = respond.get(); // nothing of the body is kept, so any number of them may wait
+            sent = respond.get(); // nothing is buffered, so any number of these bodies may wait
         }
     }
 
@@ -404,7 +416,10 @@ public final class RequestBodies {
         return new RequestException(RefusalReason.TIMEOUT, "the body arrived too slowly; nothing was stored");
     }
 
-    /** The response to a client that may still be there: a malformed chunk looks just like the end of the connection. */
+    /**
+     * Converts a read failure into an error for the client. The client may still be connected, because a malformed
+     * chunk is indistinguishable from a closed connection.
+     */
     private static RequestException incomplete(Throwable failure) {
         return RequestFailureHandler.isTimeout(failure)
                 ? tooSlow()

@@ -14,7 +14,7 @@ import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends requests that fail unexpectedly: because the client has gone, or because of a fault of this node. */
+/** Handles requests that fail unexpectedly, because of either a client disconnect or an internal error. */
 public final class RequestFailureHandler {
     private static final Logger logger = LoggerFactory.getLogger(RequestFailureHandler.class);
 
@@ -24,8 +24,8 @@ public final class RequestFailureHandler {
     private RequestFailureHandler() {}
 
     /**
-     * Responds with 500. If the response has begun, aborts it: half a scrape must not look like a whole one. A fault is logged once; that a
-     * client has gone is not a fault.
+     * Responds with 500, or aborts the response if it has already started, so that a partial scrape does not look
+     * complete. Logs an internal error once; a client disconnect does not count as an error.
      */
     public static void end(Throwable failure, Context ctx) {
         Throwable cause = Futures.cause(failure);
@@ -51,12 +51,15 @@ public final class RequestFailureHandler {
                 "internal error; see this node's log for details. It is unknown whether the request had an effect");
     }
 
-    /** Keeps the context of a request for {@link #end(HttpServletResponse, Error)}. */
+    /** Stores the Javalin context as a request attribute, for {@link #end(HttpServletResponse, Error)}. */
     public static void rememberContext(Context ctx) {
         ctx.attribute(CONTEXT, ctx);
     }
 
-    /** Javalin passes an error, such as a full heap, by the exception mappers, and reports it without its context. */
+    /**
+     * Handles an {@link Error} such as running out of heap. Javalin bypasses its exception mappers for errors, and
+     * reports them without the request context.
+     */
     public static void end(HttpServletResponse response, Error error) {
         Request request =
                 ServletContextResponse.getServletContextResponse(response).getRequest();
@@ -67,7 +70,7 @@ public final class RequestFailureHandler {
         }
     }
 
-    /** Whether the client was too slow. */
+    /** Returns whether a failure was caused by a timeout, meaning that the client was too slow. */
     static boolean isTimeout(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof TimeoutException) {
@@ -79,8 +82,8 @@ public final class RequestFailureHandler {
 
     private static boolean isOfConnection(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            // "Connection reset" and "broken pipe" are a plain IOException, and a stream that an HTTP/2 client has
-            // reset is an EOFException. Other subclasses mean other things.
+            // "Connection reset" and "broken pipe" are plain IOExceptions, and an HTTP/2 stream reset by the client is
+            // an EOFException. Unlisted subclasses are not connection failures.
             if (cause instanceof QuietException
                     || cause instanceof EOFException
                     || cause instanceof TimeoutException

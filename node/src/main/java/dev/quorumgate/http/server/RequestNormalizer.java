@@ -5,7 +5,10 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** A step in front of Javalin. It passes on a {@link NormalizedRequest}, and answers nothing itself. */
+/**
+ * A Jetty handler that wraps each request in a {@link NormalizedRequest} before Javalin routes it. Never sends a
+ * response itself.
+ */
 final class RequestNormalizer extends Handler.Wrapper {
     private final String routePrefix;
 

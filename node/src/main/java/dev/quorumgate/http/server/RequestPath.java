@@ -8,32 +8,31 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The path of a request, percent-decoded once. An encoded slash belongs to its component.
+ * A request path, percent-decoded exactly once. An encoded slash is part of its segment, not a separator.
  *
- * <p>The bytes need not be UTF-8, so each character of the strings here is one byte.
+ * <p>The decoded bytes need not be valid UTF-8, so each character in this class's strings represents one byte.
  *
- * @param decoded begins with a slash; {@link #ENCODED_SLASH} stands for each slash that was encoded
+ * @param decoded the path with a leading slash, and with {@link #ENCODED_SLASH} in place of each encoded slash
  */
 public record RequestPath(String decoded) {
     private static final char REPLACEMENT = '\uFFFD';
-    /** Not a byte, so that it cannot occur otherwise. */
+    /** The placeholder for an encoded slash. It is outside the byte range, so it cannot collide with a decoded byte. */
     private static final char ENCODED_SLASH = '\u2044';
 
     /**
      * Decodes the path of a request line.
      *
-     * @throws RequestException if an escape is malformed, or the path has {@code .} or {@code ..} in it, or bytes that are
-     *     not UTF-8 and not escaped
+     * @throws RequestException if the path contains a malformed escape, a {@code .} or {@code ..} segment, or unescaped
+     *     bytes that are not UTF-8
      */
     public static RequestPath decode(String raw) {
         if (raw.indexOf(REPLACEMENT) >= 0) {
-            // The web server replaces bytes that it cannot decode with this character, so that different paths would
-            // name one group.
+            // Jetty replaces undecodable bytes with this character, so different paths could name the same group.
             throw new RequestException(
                     RefusalReason.MALFORMED, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
         }
         if (raw.indexOf('%') < 0 && !raw.contains("/.") && raw.startsWith("/") && Utf8Length.of(raw) == raw.length()) {
-            return new RequestPath(raw); // nothing to decode or refuse
+            return new RequestPath(raw); // nothing to decode or reject
         }
         for (String component : raw.split("/", -1)) {
             if (component.equals(".") || component.equals("..")) {
@@ -62,12 +61,12 @@ public record RequestPath(String decoded) {
         return new RequestPath(decoded.toString());
     }
 
-    /** The path if encoded slashes separate components, for clients that encode the whole path. */
+    /** Returns this path with encoded slashes treated as separators, for clients that encode the whole path. */
     public RequestPath withEncodedSlashesAsSeparators() {
         return new RequestPath(decoded.replace(ENCODED_SLASH, '/')).withoutLeadingSlashes();
     }
 
-    /** Without doubled slashes at the start, which result from a base URL that ends in a slash. */
+    /** Collapses repeated leading slashes, which result from a base URL that ends in a slash. */
     public RequestPath withoutLeadingSlashes() {
         int first = 0;
         while (decoded.startsWith("//", first)) {
@@ -76,7 +75,6 @@ public record RequestPath(String decoded) {
         return new RequestPath(decoded.substring(first));
     }
 
-    /** Without slashes at the end. */
     RequestPath withoutTrailingSlashes() {
         int end = decoded.length();
         while (end > 0 && decoded.charAt(end - 1) == '/') {
@@ -85,18 +83,18 @@ public record RequestPath(String decoded) {
         return new RequestPath(decoded.substring(0, end));
     }
 
-    /** Whether the path is below {@code prefix}, or is it. */
+    /** Returns whether this path equals {@code prefix} or is a subpath of it. */
     public boolean isBelow(String prefix) {
         return decoded.startsWith(prefix)
                 && (decoded.length() == prefix.length() || decoded.charAt(prefix.length()) == '/');
     }
 
-    /** What follows a prefix that this path {@linkplain #isBelow is below}. */
+    /** Returns the remainder of this path after {@code prefix}, for which {@link #isBelow} must be true. */
     public RequestPath withoutPrefix(String prefix) {
         return new RequestPath(decoded.substring(prefix.length()));
     }
 
-    /** The parts between slashes; {@code /a/} has the parts "a" and "". */
+    /** Returns the segments between slashes. For example, {@code /a/} has the segments "a" and "". */
     public List<String> components() {
         List<String> components = Arrays.asList(decoded.substring(1).split("/", -1));
         components.replaceAll(component -> component.replace(ENCODED_SLASH, '/'));

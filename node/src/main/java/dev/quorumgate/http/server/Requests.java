@@ -15,13 +15,16 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.server.Request;
 
-/** Reads a request as its client sent it. The path and the method of a {@link Context} are those of the {@link NormalizedRequest}. */
+/**
+ * Accessors for a request as the client sent it. A Javalin {@link Context} exposes only the rewritten path and method
+ * of the {@link NormalizedRequest}.
+ */
 public final class Requests {
     private static final String USER_NAMES = "quorumgate.user";
 
     private Requests() {}
 
-    /** The request below the servlet API, whose body can be read without a thread that waits. */
+    /** Returns the original Jetty request underlying the servlet API, whose body can be read without blocking. */
     public static Request sent(Context ctx) {
         return NormalizedRequest.of(ctx).getWrapped();
     }
@@ -38,55 +41,64 @@ public final class Requests {
         return NormalizedRequest.of(ctx).rawPath();
     }
 
-    /** The decoded path without the route prefix, for a request that has matched a route below it. */
+    /** Returns the decoded path without the route prefix. The request must have matched a route under the prefix. */
     public static RequestPath path(Context ctx) {
         return NormalizedRequest.of(ctx).path().orElseThrow();
     }
 
-    /** The URL at which clients reach this node: the external URL, or else the one that this client has used. */
+    /**
+     * Returns the URL at which clients reach this node: the configured external URL, or else the URL that this client
+     * used.
+     */
     public static String baseUrl(Context ctx, NodeConfig.Web web) {
         return web.externalUrl()
                 .orElseGet(() -> sent(ctx).getHttpURI().getScheme() + "://"
                         + authority(ctx).orElse("localhost") + web.routePrefix());
     }
 
-    /** The value of a header; empty if there is none. */
+    /** Returns a header's value, or an empty string if the header is absent. */
     public static String header(Context ctx, String name) {
         return Objects.requireNonNullElse(ctx.header(name), "");
     }
 
     /**
-     * Host and port of the server as the client sent them. HTTP/2 sends them outside of the headers. For HTTP/1.0 without a {@code Host}
-     * header, it is the address that the client has connected to.
+     * Returns the server's host and port as sent by the client, in {@code Host} or in HTTP/2's {@code :authority}. For
+     * HTTP/1.0 without a {@code Host} header, returns the address that the client connected to.
      */
     public static Optional<String> authority(Context ctx) {
         return Optional.ofNullable(ctx.header(Header.HOST))
                 .or(() -> Optional.ofNullable(sent(ctx).getHttpURI().getAuthority()));
     }
 
-    /** Address and port of the client. */
+    /** Returns the client's address and port. */
     public static String source(Context ctx) {
         Request request = sent(ctx);
         return Request.getRemoteAddr(request) + ":" + Request.getRemotePort(request);
     }
 
-    /** Records who the client has proved to be. */
+    /** Records the client's authenticated user names. */
     public static void authenticate(Context ctx, List<String> userNames) {
         ctx.attribute(USER_NAMES, userNames);
     }
 
-    /** The user of the password, or else the names in a verified client certificate; empty for an anonymous client. */
+    /**
+     * Returns the basic auth user, or else the names in a verified client certificate. The list is empty for an
+     * anonymous client.
+     */
     public static List<String> userNames(Context ctx) {
         List<String> names = ctx.attribute(USER_NAMES);
         return names == null ? List.of() : names;
     }
 
-    /** The rights of the client under the rules of a view. */
+    /** Returns the client's permissions under the rules in the given state view. */
     public static Permissions permissions(Context ctx, StateView view) {
         return Permissions.of(view.rules().document(), userNames(ctx));
     }
 
-    /** The client of a write. Its request continues on the threads that read requests, which are usually awake already. */
+    /**
+     * Describes the client of a write request. The request continues on the connector's threads, which are usually
+     * already awake.
+     */
     public static Client client(Context ctx) {
         Request request = sent(ctx);
         Optional<QueueTicket> ticket = PushQueueHandler.ticketOf(request);
@@ -101,7 +113,10 @@ public final class Requests {
                 request.getConnectionMetaData().getConnector().getExecutor());
     }
 
-    /** Runs what follows a future: the thread that completes it must not write to a slow client. */
+    /**
+     * Returns the server's thread pool, for continuations that write a response. The thread that completes a future
+     * must not block on a slow client.
+     */
     public static Executor pool(Context ctx) {
         return sent(ctx).getComponents().getExecutor();
     }

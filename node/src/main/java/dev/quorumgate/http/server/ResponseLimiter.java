@@ -12,14 +12,15 @@ import java.util.Set;
 import org.eclipse.jetty.util.NanoTime;
 
 /**
- * Limits how many long responses are sent at a time, each of which occupies a thread. When there is no slot left, the response with the slowest
- * client is aborted if that client is too slow, so that it does not delay others. Thread-safe.
+ * Limits the number of concurrent streamed responses, each of which occupies a thread. When all slots are taken, aborts
+ * the slowest response if it lags too far behind a minimum data rate, so that a slow client does not delay others.
+ * Thread-safe.
  */
 public final class ResponseLimiter {
-    /** The time that a client with a good connection, of 256 KiB per second, needs for a byte. */
+    /** The time to send one byte at the minimum data rate of 256 KiB/s. */
     private static final long NANOS_PER_BYTE = Duration.ofSeconds(1).toNanos() / (256 << 10);
 
-    /** How far a client may fall behind a good connection before its response may be aborted. */
+    /** How far a client may lag behind the minimum data rate before its response may be aborted. */
     public static final Duration SLOW_AFTER = Duration.ofSeconds(2);
 
     private static final int PART_BYTES = 64 << 10;
@@ -34,10 +35,10 @@ public final class ResponseLimiter {
     private final Set<Slot> taken = new LinkedHashSet<>();
 
     /**
-     * Slots for one kind of responses.
+     * Creates a limiter for one kind of response.
      *
-     * @param slowAfter how far a client may fall behind a good connection before its response may be aborted
-     * @param responses what they are, for error messages
+     * @param slowAfter how far a client may lag behind the minimum data rate before its response may be aborted
+     * @param responses a plural noun for error messages, such as "scrapes"
      */
     public ResponseLimiter(int atOnce, Duration slowAfter, String responses) {
         this.atOnce = atOnce;
@@ -46,9 +47,9 @@ public final class ResponseLimiter {
     }
 
     /**
-     * Takes a slot for a response that is about to be sent.
+     * Acquires a slot for a response that is about to be sent.
      *
-     * @throws RequestException if there is none (503)
+     * @throws RequestException with status 503 if no slot is available
      */
     public synchronized Slot take(Context ctx) {
         if (taken.size() == atOnce) {
@@ -65,7 +66,10 @@ public final class ResponseLimiter {
         return slot;
     }
 
-    /** A place for one response, which is closed when the response is sent or aborted. Its fields are guarded by the lock of all slots. */
+    /**
+     * A permit to stream one response, closed when the response is sent or aborted. The limiter's lock guards its
+     * fields.
+     */
     public final class Slot implements AutoCloseable {
         private final Context ctx;
         private boolean isSending;
@@ -76,7 +80,7 @@ public final class ResponseLimiter {
             this.ctx = ctx;
         }
 
-        /** Where the response is written. */
+        /** Returns the response stream, which measures how fast the client reads. */
         public OutputStream out() throws IOException {
             OutputStream client = ctx.res().getOutputStream();
             return new OutputStream() {
@@ -116,12 +120,12 @@ public final class ResponseLimiter {
             }
         }
 
-        /** How far the client is behind a good connection. */
+        /** Returns how far the client lags behind the minimum data rate, including the write in progress. */
         private long behindNanos() {
             return behindNanos + NanoTime.since(sendingSince);
         }
 
-        /** Aborts the response, unless it has ended. Any thread may call it. */
+        /** Aborts the response, unless it has already completed. Thread-safe. */
         public void abort() {
             synchronized (ResponseLimiter.this) { // once the slot is closed, its connection may serve another request
                 if (taken.remove(this)) {

@@ -6,12 +6,12 @@ import dev.quorumgate.gateway.request.BodyLimit;
 import java.time.Duration;
 
 /**
- * The limits of the web server on the sum of all clients.
+ * The web server's resource limits, shared by all clients.
  *
- * @param pushes lets requests that write wait for their turn
- * @param headers memory for long request lines and headers
- * @param bodies reads the bodies of requests
- * @param scrapes for the responses with pushed metrics
+ * @param pushes the admission queue for write requests
+ * @param headers the memory budget for long request lines and headers
+ * @param bodies reads request bodies within their size and memory limits
+ * @param scrapes limits concurrent responses that contain pushed metrics
  */
 public record ServerLimits(
         PushQueue pushes,
@@ -21,36 +21,47 @@ public record ServerLimits(
         Connections connections) {
     static final int THREADS_MAX = 200;
 
-    /** Fewer than there are threads, so that health checks and pushes find one. */
+    /**
+     * The maximum number of concurrent scrapes. Lower than the thread count, so that threads remain for health checks
+     * and pushes.
+     */
     public static final int SCRAPES_MAX = 30;
 
-    /** Responses of the query API, which may be as long as a scrape. */
+    /** The maximum number of concurrent query API responses, each of which may be as large as a scrape. */
     public static final int API_READS_MAX = 10;
 
-    /** Pages that are rendered at a time. */
+    /** The maximum number of web UI pages rendered concurrently. */
     public static final int PAGES_MAX = 8;
 
-    /** Pages that wait to be rendered, without a thread each. */
+    /** The maximum number of web UI requests waiting to be rendered. A waiting request occupies no thread. */
     public static final int PAGES_WAITING_MAX = 100;
 
-    /** Pushes that wait for their turn. A cold node on two cores answers so many well within the minute that balancers wait. */
+    /**
+     * The maximum number of queued pushes. A cold two-core node serves this many well within a load balancer's
+     * one-minute timeout.
+     */
     public static final int PUSHES_WAITING_MAX = 12_000;
 
-    /** As Go's server has it: a grouping key may be long. */
+    /**
+     * The maximum size of the request line and headers. Matches Go's HTTP server, because a grouping key may be long.
+     */
     static final int REQUEST_HEADER_BYTES_MAX = 1 << 20;
 
-    /** A client of HTTP/2 or gRPC can send this much of a body before the node reads it. */
+    /**
+     * The flow control window: the number of body bytes that an HTTP/2 or gRPC client can send before the node reads
+     * them.
+     */
     public static final int STREAM_WINDOW_BYTES = 64 << 10;
 
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
     /**
-     * The limits on connections.
+     * The connection limits.
      *
-     * @param max further clients wait in the queue of the operating system
-     * @param restingMax the number of connections from which on none is kept for a next request
-     * @param bytesEach the heap for a connection with a waiting request
-     * @param idleTimeout how long a connection may be idle within a request
+     * @param max the maximum number of connections; further clients wait in the listen backlog
+     * @param restingMax the number of connections at which keep-alive is disabled
+     * @param bytesEach the heap used by one connection with a queued request
+     * @param idleTimeout how long a connection may be idle during a request
      */
     public record Connections(int max, int restingMax, int bytesEach, Duration idleTimeout) {
         private static final int MAX = 16_000;
@@ -64,11 +75,11 @@ public record ServerLimits(
         }
     }
 
-    /** The limits of a node with this {@code --push.max-body-size}. */
+    /** Derives the limits from the heap budgets and {@code --push.max-body-size}. */
     public static ServerLimits of(HeapBudgets plan, int bodyBytesMax, boolean hasTls) {
         Connections connections = Connections.of(plan, hasTls);
         return new ServerLimits(
-                // Each request of HTTP/2 needs about as much memory as a plain connection.
+                // An HTTP/2 request needs about as much memory as a plaintext connection.
                 new PushQueue(
                         plan.bytesOf(HeapBudgets.Part.PUSHES),
                         Math.min(PUSHES_WAITING_MAX, Connections.of(plan, false).max)),

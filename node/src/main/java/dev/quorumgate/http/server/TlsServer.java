@@ -22,7 +22,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves HTTP/1.1 and HTTP/2 over TLS, on all addresses. Certificates can be replaced while it runs. */
+/** Serves HTTP/1.1 and HTTP/2 over TLS on all listen addresses. Certificates can be replaced at runtime. */
 final class TlsServer {
     private static final Logger logger = LoggerFactory.getLogger(TlsServer.class);
 
@@ -54,7 +54,11 @@ final class TlsServer {
         }
     }
 
-    /** @param state which has TLS */
+    /**
+     * Creates the TLS layer.
+     *
+     * @param state the web configuration, which must have TLS enabled
+     */
     TlsServer(WebConfigFile.State state) throws GeneralSecurityException {
         this.http2 = state.config().http2();
         contexts.configure(state.config().tls().orElseThrow(), state.tls().orElseThrow());
@@ -64,7 +68,7 @@ final class TlsServer {
         return http2;
     }
 
-    /** Uses the new configuration for new connections. */
+    /** Applies a changed TLS configuration to new connections. */
     void reload(WebConfigFile.State state) {
         try {
             contexts.reload(ignored -> {
@@ -75,15 +79,15 @@ final class TlsServer {
                     throw new IllegalStateException(e);
                 }
             });
-        } catch (Exception e) { // which is all that the web server declares
+        } catch (Exception e) { // Jetty declares nothing more specific
             logger.error("the new certificates are unusable; the node keeps the old ones", e);
         }
     }
 
-    /** The protocols of a connection, from the outside in. */
+    /** Creates the protocol stack for a connector, outermost protocol first. */
     ConnectionFactory[] connectionFactories(HttpConnectionFactory http1) {
         HttpConfiguration http = http1.getHttpConfiguration();
-        http.addCustomizer(new SecureRequestCustomizer(false)); // any host name is accepted, as by the Pushgateway
+        http.addCustomizer(new SecureRequestCustomizer(false)); // accept any host name, like the Pushgateway
 
         List<ConnectionFactory> factories = new ArrayList<>();
         if (http2) {
@@ -101,13 +105,14 @@ final class TlsServer {
     }
 
     /**
-     * Removes Jetty's own shutdown of sessions, whose future sometimes never completes when a client leaves meanwhile (seen with Jetty
-     * 12.1.14). {@link GracefulConnector} closes them.
+     * Creates the HTTP/2 connection factory without Jetty's session shutdown, whose future sometimes never completes if
+     * a client disconnects concurrently (seen with Jetty 12.1.14). {@link GracefulConnector} closes the sessions
+     * instead.
      */
     private static HTTP2ServerConnectionFactory http2(HttpConfiguration http) {
         HTTP2ServerConnectionFactory factory = new HTTP2ServerConnectionFactory(http);
         factory.removeBean(factory.getBean(SessionContainer.class));
-        // Paused bodies must not use up the window of their connection, which Jetty renews when half of it is read.
+        // Paused bodies must not exhaust the connection window, which Jetty replenishes once half of it has been read.
         factory.setInitialStreamRecvWindow(ServerLimits.STREAM_WINDOW_BYTES);
         factory.setInitialSessionRecvWindow(2 * factory.getMaxConcurrentStreams() * ServerLimits.STREAM_WINDOW_BYTES);
         StreamResetRateControl.addTo(factory);

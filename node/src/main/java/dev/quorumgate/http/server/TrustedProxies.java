@@ -15,13 +15,14 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Gives a request from a trusted proxy the address of the proxy's client, with the port 0. Jetty's own customizer believes every peer.
+ * Replaces the remote address of a request from a trusted proxy with the original client's address, and port 0. Jetty's
+ * own customizer trusts every peer.
  *
- * <p>Each proxy appends the address of its peer to {@code X-Forwarded-For}. A client can write anything before that, so the header is read from
- * its end, up to the first address that is not trusted.
+ * <p>Each proxy appends its peer's address to {@code X-Forwarded-For}. A client can forge the earlier entries, so the
+ * header is read from right to left, up to the first untrusted address.
  */
 public record TrustedProxies(List<AddressRange> proxies) implements HttpConfiguration.Customizer {
-    /** Some proxies add the port of the client. */
+    /** Matches an address followed by the client's port, which some proxies add. */
     private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::\\d+)?|([^:]*):\\d+");
 
     @Override

@@ -11,32 +11,35 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Answers the requests that match no route, as the Pushgateway does: with the allowed methods, a redirect, or 404.
+ * Responds to requests that match no route, as the Pushgateway does: with the allowed methods, a redirect, or 404.
  *
- * <p>A method that writes is never redirected to another route, because most clients would lose the push: they repeat
- * it as a GET, or fail.
+ * <p>A write request is never redirected to another route, because most clients would lose the push: they either follow
+ * the redirect with a GET, or fail.
  */
 public final class UnmatchedRequests {
-    /** A redirect repeats the query in a header, which has less room than a request. */
+    /**
+     * The maximum query length for a redirect. The query is copied into a response header, which has a lower size limit
+     * than a request.
+     */
     private static final int REDIRECTED_QUERY_MAX = 4096;
 
     private static final String OPTIONS = "OPTIONS";
 
     private final Set<String> routedPaths = new HashSet<>();
 
-    /** Learns the path of a route. All are added before the server starts. */
+    /** Registers a route's path as a redirect target. All routes must be registered before the server starts. */
     public void add(HandlerMetaInfo route) {
         if (route.getHttpMethod().isHttpMethod()) {
             routedPaths.add(route.getPath());
         }
     }
 
-    /** Answers a request whose path has routes for other methods. */
+    /** Responds to a request whose path has routes only for other methods. */
     public void methodNotAllowed(MethodNotAllowedResponse others, Context ctx) {
         SortedSet<String> allowed = new TreeSet<>(Set.of(OPTIONS));
         others.getDetails().values().forEach(methods -> allowed.addAll(List.of(methods.split(", ", -1))));
         if (allowed.size() == 1) {
-            notFound(ctx); // every path below /api/v1/ answers OPTIONS, whether it exists or not
+            notFound(ctx); // OPTIONS matches every path under /api/v1/, even a nonexistent one
             return;
         }
         ctx.header(Header.ALLOW, String.join(", ", allowed));
@@ -47,7 +50,7 @@ public final class UnmatchedRequests {
         }
     }
 
-    /** Answers a request whose path has no route. */
+    /** Responds to a request whose path matches no route. */
     public void notFound(Context ctx) {
         NormalizedRequest request = NormalizedRequest.of(ctx);
         String method = Requests.method(ctx);

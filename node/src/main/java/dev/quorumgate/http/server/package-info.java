@@ -1,6 +1,6 @@
 /**
- * The web server: connections, request bodies, responses and errors. Nothing here knows what the routes do. Start at
- * {@link dev.quorumgate.http.server.HttpServer}.
+ * The web server: connections, request bodies, responses and errors. This package is independent of what the routes do.
+ * Start at {@link dev.quorumgate.http.server.HttpServer}.
  */
 @NullMarked
 package dev.quorumgate.http.server;

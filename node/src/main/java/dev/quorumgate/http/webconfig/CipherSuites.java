@@ -5,9 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 
-/** The cipher suites that the file may name, which are those of Go. The JDK uses the same registered names. */
+/**
+ * The cipher suites allowed in the web configuration file, which are the suites that Go supports. The JDK uses the same
+ * registered names.
+ */
 final class CipherSuites {
-    /** The suites that Go always offers with TLS 1.3, whatever the file says. */
+    /** The suites that Go always offers with TLS 1.3, regardless of the configuration. */
     static final List<String> OF_TLS13 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
@@ -32,7 +35,7 @@ final class CipherSuites {
 
     private CipherSuites() {}
 
-    /** Whether this version of Java supports the suite. Newer versions disable some that Go has. */
+    /** Returns whether the running JDK supports a cipher suite. Newer JDKs disable some suites that Go supports. */
     static boolean isSupported(String name) {
         try {
             return Arrays.asList(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** How the server treats client certificates, with the names of Go. */
+/** The server's client certificate policy. The configuration file uses Go's names for the policies. */
 public enum ClientAuth {
     NONE("NoClientCert"),
     REQUEST("RequestClientCert"),
@@ -24,17 +24,15 @@ public enum ClientAuth {
         return Stream.of(values()).filter(each -> each.word.equals(word)).findFirst();
     }
 
-    /** Whether the server asks for a certificate. */
     public boolean asks() {
         return this != NONE;
     }
 
-    /** Whether the client must have a certificate. */
     public boolean requires() {
         return this == REQUIRE_ANY || this == REQUIRE_AND_VERIFY;
     }
 
-    /** Whether a certificate must be signed by a known authority. */
+    /** Returns whether a client certificate must be signed by a trusted CA. */
     public boolean verifies() {
         return this == VERIFY_IF_GIVEN || this == REQUIRE_AND_VERIFY;
     }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Elliptic curves for the key ctx, with the names of Go. From version 20 on, Java can choose them for each server.
- * Older versions have only a system property for the whole process.
+ * Configures the elliptic curves for the TLS key exchange, which the configuration file lists by their Go names. Java
+ * 20 and later can set curves per server. Older versions have only a process-wide system property.
  */
 public final class Curves {
     private static final String PROPERTY = "jdk.tls.namedGroups";
@@ -23,7 +23,10 @@ public final class Curves {
 
     private Curves() {}
 
-    /** Whether these curves (by their JDK names) are available; {@link #unsupported} explains what to do if not. */
+    /**
+     * Returns whether the server can be restricted to the given curves, specified by their JDK names. If not,
+     * {@link #unsupported} gives the remedy.
+     */
     static boolean areSupported(List<String> curves) {
         return Runtime.version().feature() >= FIRST_TO_CHOOSE
                 || String.join(",", curves).equals(System.getProperty(PROPERTY));
@@ -35,7 +38,10 @@ public final class Curves {
                 + PROPERTY + "=" + String.join(",", curves) + ", or leave this out";
     }
 
-    /** Restricts these parameters to the curves. Where Java cannot do that, the process already uses them. */
+    /**
+     * Restricts the TLS parameters to the given curves. Does nothing before Java 20, where the system property already
+     * applies the curves to the whole process.
+     */
     public static void choose(SSLParameters parameters, List<String> curves) {
         if (curves.isEmpty() || Runtime.version().feature() < FIRST_TO_CHOOSE) {
             return;

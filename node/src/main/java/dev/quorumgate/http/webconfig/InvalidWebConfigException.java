@@ -3,7 +3,7 @@ package dev.quorumgate.http.webconfig;
 import java.io.IOException;
 import java.util.List;
 
-/** An unusable web configuration, with all mistakes, one per line. */
+/** Thrown if the web configuration is invalid. The message lists all errors, one per line. */
 public final class InvalidWebConfigException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class InvalidWebConfigException extends IOException {
         this.problems = List.copyOf(problems);
     }
 
-    /** The mistakes with file, line and column, without secrets. */
+    /** Returns the error messages, each with its file, line and column. The messages contain no secrets. */
     public List<String> problems() {
         return problems;
     }

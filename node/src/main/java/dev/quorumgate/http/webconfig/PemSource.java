@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The source of certificates or a key.
+ * The source of PEM certificates or a PEM private key: either a file or an inline value.
  *
- * @param place of the key in the configuration
- * @param file empty if the configuration itself contains the PEM
- * @param inline the PEM; empty if it is in a file
+ * @param place the position of the setting in the configuration file
+ * @param file the PEM file, or empty if the PEM is inline
+ * @param inline the inline PEM, or an empty string if the PEM is in a file
  */
 public record PemSource(SourcePosition place, Optional<Path> file, Secret inline) {
     interface Reading<T> {
@@ -28,7 +28,7 @@ public record PemSource(SourcePosition place, Optional<Path> file, Secret inline
         return new PemSource(place, Optional.empty(), new Secret(pem));
     }
 
-    /** Reads the PEM. Returns nothing if it is invalid; {@code problems} then explain why. */
+    /** Reads and parses the PEM. On failure, records a validation error and returns empty. */
     <T> Optional<T> read(Reading<T> reading, ValidationErrors<SourcePosition> problems) {
         try {
             return Optional.of(reading.read(file.isPresent() ? BoundedFileReader.text(file.get()) : inline.text()));

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A password as {@code $sha256$SALT$DIGEST}, where the digest is that of the salt followed by the password. The Helm chart writes this form,
- * because Helm's bcrypt gives another text each time.
+ * Verifies password hashes of the form {@code $sha256$SALT$DIGEST}, where the digest covers the salt followed by the
+ * password. The Helm chart uses this form, because Helm's bcrypt produces a different hash on every run.
  */
 public final class SaltedSha256 {
     private static final Pattern FORM = Pattern.compile("\\$sha256\\$([0-9a-f]{16,64})\\$([0-9a-f]{64})");

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.webconfig;
 
-/** A text that must not appear in logs or pages. */
+/** A string that must not appear in logs or the web UI. */
 public record Secret(String text) {
     @Override
     public String toString() {

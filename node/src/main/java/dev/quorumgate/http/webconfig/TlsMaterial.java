@@ -17,21 +17,24 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * The certificates and the key that the TLS configuration names.
+ * The certificates and private key loaded from the TLS configuration.
  *
- * @param clientCaCerts authorities that must have signed client certificates; those of the system if empty
+ * @param clientCaCerts the CAs trusted to sign client certificates, or empty to use the system CAs
  */
 public record TlsMaterial(Credentials credentials, List<X509Certificate> clientCaCerts) {
     public TlsMaterial {
         clientCaCerts = List.copyOf(clientCaCerts);
     }
 
-    /** A node cannot know which CAs its clients trust, so it assumes those of the system. */
+    /**
+     * Returns the server's certificate chain. A node cannot know which CAs its clients trust, so it assumes the system
+     * CAs.
+     */
     public CertificateChain path() {
         return CertificateChain.of(credentials.chain(), List.of());
     }
 
-    /** Returns a context for servers, which treats client certificates as the configuration says. */
+    /** Creates a server TLS context that applies the configured client certificate policy. */
     public SSLContext context(WebConfig.Tls tls) throws GeneralSecurityException {
         ClientTrustManager trust = tls.clientAuth().verifies()
                 ? ClientTrustManager.verifying(clientCaCerts, tls.clientAllowedNames())
@@ -41,7 +44,10 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientC
         return context;
     }
 
-    /** Reads all of them. Returns nothing if that fails; {@code problems} then explain why. */
+    /**
+     * Loads the server certificate, private key and client CAs. On failure, records validation errors and returns
+     * empty.
+     */
     static Optional<TlsMaterial> load(WebConfig.Tls tls, ValidationErrors<SourcePosition> problems) {
         Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::certificates, problems);
         Optional<PrivateKey> key = tls.key().read(Pem::privateKey, problems);

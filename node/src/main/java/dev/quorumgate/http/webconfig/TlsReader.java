@@ -12,17 +12,21 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads {@code tls_server_config}. */
+/** Reads the {@code tls_server_config} section of the web configuration file. */
 record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems) {
     /** The protocol versions from old to new, which is also their alphabetical order. */
     private static final List<String> VERSIONS = List.of("TLS10", "TLS11", "TLS12", "TLS13");
 
-    /** The JDK's names of the versions, by those in the file. Java has disabled TLS 1.0 and 1.1 for good. */
+    /**
+     * Maps the TLS version names in the configuration file to JDK protocol names. Java has permanently disabled TLS 1.0
+     * and 1.1.
+     */
     private static final SortedMap<String, String> PROTOCOLS =
             new TreeMap<>(Map.of("TLS12", "TLSv1.2", "TLS13", "TLSv1.3"));
 
     /**
-     * The TLS configuration. Empty if the section is empty, or if the certificate or the key is missing, which is a mistake.
+     * Returns the TLS configuration, or empty if the section is empty. A missing certificate or key also gives an empty
+     * result, and is recorded as an error.
      */
     Optional<WebConfig.Tls> read() {
         Optional<PemSource> certificate = pem("cert_file", "cert");
@@ -69,7 +73,7 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems)
                 serverOrder));
     }
 
-    /** The file wins if both are given. */
+    /** Reads a PEM setting that is given as a file or inline. The file takes precedence if both are set. */
     private Optional<PemSource> pem(String fileKey, String inlineKey) {
         Optional<YamlMapping.Text> inline = section.text(inlineKey);
         Optional<YamlMapping.Text> name = section.text(fileKey);
@@ -87,13 +91,13 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems)
     }
 
     private static ClientAuth clientAuth(YamlMapping.Text text) {
-        if (text.value().equals("RequireClientCert")) { // older files have this spelling
+        if (text.value().equals("RequireClientCert")) { // legacy spelling
             return ClientAuth.REQUIRE_ANY;
         }
         return Optional.of(text)
                 .filter(word -> word.isOneOf(ClientAuth.WORDS))
                 .flatMap(word -> ClientAuth.of(word.value()))
-                .orElse(ClientAuth.REQUIRE_AND_VERIFY); // so that an unknown word causes no further problems
+                .orElse(ClientAuth.REQUIRE_AND_VERIFY); // avoids follow-on errors for an unknown value
     }
 
     private List<String> protocols() {
@@ -131,7 +135,7 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems)
             return suites;
         }
         if (protocols.contains(PROTOCOLS.get("TLS13"))) {
-            suites.addAll(CipherSuites.OF_TLS13); // Go does not let anybody choose among these
+            suites.addAll(CipherSuites.OF_TLS13); // not configurable in Go
         }
         for (YamlMapping.Text word : words) {
             if (!CipherSuites.isSupported(word.value())) {

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLParameters;
 
 /**
- * The content of {@code --web.config.file}.
+ * The parsed content of {@code --web.config.file}.
  *
- * @param http2 whether HTTP/2 is offered; only with TLS
- * @param headers for all responses
- * @param passwords bcrypt hashes by user name; empty if no password is needed
- * @param warnings for the author of the file, with line and column
+ * @param http2 true if HTTP/2 is offered; applies only with TLS
+ * @param headers the headers added to every response
+ * @param passwords the password hashes by user name, or empty if basic auth is disabled
+ * @param warnings warnings about the file, each with its line and column
  */
 public record WebConfig(
         Optional<Tls> tls,
@@ -25,7 +25,7 @@ public record WebConfig(
         Optional<RateLimit> rateLimit,
         Map<String, Secret> passwords,
         List<String> warnings) {
-    /** Neither TLS nor passwords: the meaning of an empty or missing file. */
+    /** The configuration for an empty or absent file: no TLS and no basic auth. */
     public static final WebConfig NONE =
             new WebConfig(Optional.empty(), true, new TreeMap<>(), Optional.empty(), Map.of(), List.of());
 
@@ -38,11 +38,12 @@ public record WebConfig(
     /**
      * The TLS configuration, with the JDK's names for protocols, cipher suites and curves.
      *
-     * @param clientCa those of the system if empty
-     * @param clientAllowedNames a client certificate must have one of these names; any if empty
-     * @param cipherSuites those of the JDK if empty
-     * @param curves those of the JDK if empty
-     * @param serverOrder whether the order of the server's cipher suites decides instead of the client's
+     * @param clientCa the CAs for client certificates, or empty to use the system CAs
+     * @param clientAllowedNames the names of which a client certificate must have at least one, or empty to allow any
+     *     name
+     * @param cipherSuites the enabled cipher suites, or empty for the JDK defaults
+     * @param curves the enabled curves, or empty for the JDK defaults
+     * @param serverOrder true if the server's cipher suite order takes precedence over the client's
      */
     public record Tls(
             PemSource certificate,
@@ -73,14 +74,14 @@ public record WebConfig(
     }
 
     /**
-     * The rate limit for requests.
+     * The request rate limit.
      *
-     * @param interval after which another request is allowed
-     * @param burst number of requests allowed at once after a quiet time
+     * @param interval the time after which one more request is allowed
+     * @param burst the number of requests allowed at once after an idle period
      */
     public record RateLimit(Duration interval, int burst) {}
 
-    /** Whether the names in client certificates can be trusted. */
+    /** Returns whether client certificates are verified, so that the names in them can be trusted. */
     public boolean verifiesClients() {
         return tls.isPresent() && tls.get().clientAuth().verifies();
     }

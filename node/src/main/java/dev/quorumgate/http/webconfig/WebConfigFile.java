@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current web configuration. It reads the file and the PEM files that it names again when they change. Any thread may
- * ask for the {@link #state}.
+ * Holds the current web configuration, and reloads it when the file or a referenced PEM file changes. Any thread may
+ * read the {@link #state}.
  */
 public final class WebConfigFile implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(WebConfigFile.class);
@@ -34,9 +34,9 @@ public final class WebConfigFile implements Closeable {
     private volatile Optional<String> problem = Optional.empty();
 
     /**
-     * The last valid content of the files.
+     * The last valid web configuration.
      *
-     * @param tls the certificates and keys of {@code config.tls()}, if there are any
+     * @param tls the certificates and key loaded for {@code config.tls()}, or empty if TLS is disabled
      */
     public record State(WebConfig config, Optional<TlsMaterial> tls) {}
 
@@ -45,10 +45,10 @@ public final class WebConfigFile implements Closeable {
     }
 
     /**
-     * Reads the file and the files that it names.
+     * Loads the web configuration file and the PEM files that it references.
      *
-     * @param file without one, there are neither TLS nor passwords
-     * @throws InvalidWebConfigException with all mistakes
+     * @param file the file, or empty to disable TLS and basic auth
+     * @throws InvalidWebConfigException if a file is invalid; lists all errors
      */
     public static WebConfigFile open(Optional<Path> file) throws InvalidWebConfigException {
         WebConfigFile opened = new WebConfigFile(file);
@@ -69,12 +69,12 @@ public final class WebConfigFile implements Closeable {
         return state;
     }
 
-    /** Why the current files are unusable; empty if they are fine. */
+    /** Returns why the last reload failed, or empty if the current files are valid. */
     public Optional<String> problem() {
         return problem;
     }
 
-    /** A warning if the certificate in use is not valid now. */
+    /** Returns a warning if the certificate in use has expired or is not yet valid. */
     public Optional<String> expiryWarning() {
         return state.tls()
                 .flatMap(tls -> tls.path().problemAt(Instant.now()))
@@ -82,12 +82,12 @@ public final class WebConfigFile implements Closeable {
                         "--web.config.file: " + message + ", so clients that verify it cannot connect; renew it");
     }
 
-    /** Calls {@code listener} with each new state. */
+    /** Registers a listener that is called with each reloaded configuration. */
     public void onChange(Consumer<State> listener) {
         listeners.add(listener);
     }
 
-    /** Watches for changes until it is closed. */
+    /** Starts watching the files for changes, until {@link #close} is called. */
     public void follow() {
         if (file.isPresent()) {
             expiryWarning().ifPresent(logger::warn);
@@ -105,7 +105,7 @@ public final class WebConfigFile implements Closeable {
         State before = state;
         ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         WebConfig config = config(changed, problems);
-        // A file that was cut short is often valid, and must not open the node to everybody.
+        // A truncated file is often still valid, and must not disable authentication.
         if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && problems.isEmpty()) {
             problems.add(
                     SourcePosition.beginOf(changed),
@@ -166,7 +166,10 @@ public final class WebConfigFile implements Closeable {
         }
     }
 
-    /** Also watches files that are unusable, because they may be written or repaired later. */
+    /**
+     * Loads the certificates and key, and watches their files. Invalid files are watched too, because they may be
+     * written or repaired later.
+     */
     private Optional<TlsMaterial> material(WebConfig config, ValidationErrors<SourcePosition> problems) {
         return config.tls().flatMap(tls -> {
             watcher.watch(Stream.of(Optional.of(tls.certificate()), Optional.of(tls.key()), tls.clientCa())
@@ -179,8 +182,9 @@ public final class WebConfigFile implements Closeable {
     }
 
     /**
-     * A certificate outside its validity period never replaces a valid one, but new client CAs still apply, because they may revoke access. Without a valid
-     * certificate, the new one is served: clients that skip verification accept it.
+     * Keeps the current certificate if it is valid and the newly loaded certificate is outside its validity period. New
+     * client CAs still apply, because they may revoke access. If neither certificate is valid, the new one is served,
+     * since clients that skip verification accept it.
      */
     private TlsMaterial keepValidCertificate(
             TlsMaterial loaded, PemSource source, ValidationErrors<SourcePosition> problems) {

@@ -18,9 +18,11 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the file of {@code --web.config.file}, which has the keys of the Pushgateway and the Prometheus exporters. */
+/**
+ * Parses the {@code --web.config.file}, which has the same format as in the Pushgateway and the Prometheus exporters.
+ */
 record WebConfigReader(ValidationErrors<SourcePosition> problems) {
-    /** The headers that the file may set, with their allowed values; any if there are none. */
+    /** The response headers that the file may set, with their allowed values. An empty list allows any value. */
     private static final SortedMap<String, List<String>> HEADERS = new TreeMap<>(Map.of(
             "Strict-Transport-Security", List.of(),
             "X-Content-Type-Options", List.of("nosniff"),
@@ -30,19 +32,24 @@ record WebConfigReader(ValidationErrors<SourcePosition> problems) {
 
     private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7E]*");
 
-    /** zsh shows a percent sign after output without a final line feed, and people copy it. */
+    /**
+     * Matches a bcrypt hash. Tolerates a trailing percent sign, which zsh prints after output without a final newline
+     * and users copy by accident.
+     */
     private static final Pattern BCRYPT = Pattern.compile("(\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53})%?\\s*");
 
     private static final int BCRYPT_COST_MIN = 4;
-    /** Each step doubles the work. A check at this cost takes about three seconds. */
+    /**
+     * The maximum bcrypt cost, at which one password check takes about three seconds. Each increment doubles the time.
+     */
     private static final int BCRYPT_COST_MAX = 16;
 
     private static final int BURST_MAX = 1_000_000;
 
     /**
-     * Parses a text. The result is only valid if {@code problems} have no problems.
+     * Parses a web configuration. The result is valid only if no validation error was recorded.
      *
-     * @param file that contained the text: the files that it names are relative to its directory
+     * @param file the source of the text; relative paths are resolved against its directory
      */
     static WebConfig read(String text, Path file, ValidationErrors<SourcePosition> problems) {
         return YamlFile.root(text, file, "basic_auth_users", problems)
@@ -96,7 +103,7 @@ record WebConfigReader(ValidationErrors<SourcePosition> problems) {
                 .flatMap(text -> text.parsed(Quantities::duration, "a duration with a unit, such as 100ms or 1s"))
                 .filter(duration -> !duration.isZero());
         Optional<YamlMapping.Text> burst = section.text("burst");
-        // An invalid burst counts as 1, so that it causes no further problems.
+        // An invalid burst counts as 1, to avoid follow-on errors.
         int atOnce = burst.flatMap(text -> text.parsed(WebConfigReader::burst, "a number from 0 to " + BURST_MAX))
                 .orElse(burst.isEmpty() ? 0 : 1);
         section.refuseOthers();

@@ -1,6 +1,6 @@
 package dev.quorumgate.metrics.format;
 
-/** The body of a push is larger than allowed, before or after decompression. */
+/** Thrown if a push body exceeds the size limit, before or after decompression. */
 public final class BodyTooLargeException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An array of bytes that grows, or that passes its content on when it is full. Used by one thread. */
+/** An appendable byte buffer that, when full, either grows or drains its content to a consumer. Not thread-safe. */
 public final class ByteBuilder {
     /** The number of characters that are encoded at a time. */
     private static final int CHARS_MAX = 4096;
@@ -26,14 +26,14 @@ public final class ByteBuilder {
     }
 
     /**
-     * Creates a builder of a fixed size. When an append does not fit, {@code drain} receives the content first, and the builder is cleared. The
-     * same appends to an empty builder always result in the same parts.
+     * Creates a fixed-capacity builder. When an append does not fit, the builder first passes its content to
+     * {@code drain} and clears itself. The same appends to an empty builder always produce the same chunks.
      */
     public static ByteBuilder draining(int capacity, Consumer<ByteBuilder> drain) {
         return new ByteBuilder(capacity, drain);
     }
 
-    /** Passes the content of a {@linkplain #draining draining} builder on, if there is any. */
+    /** Passes any buffered bytes to the consumer given to {@link #draining}, and clears the builder. */
     public void drain() {
         if (length > 0) {
             Objects.requireNonNull(drain).accept(this);
@@ -41,7 +41,10 @@ public final class ByteBuilder {
         }
     }
 
-    /** The array; only the first {@link #length} bytes count, and the next append may replace it. */
+    /**
+     * Returns the backing array. Only the first {@link #length} bytes are valid, and the next append may replace the
+     * array.
+     */
     public byte[] array() {
         return bytes;
     }
@@ -81,7 +84,7 @@ public final class ByteBuilder {
         return this;
     }
 
-    /** Appends what is left in a buffer. */
+    /** Appends the remaining bytes of a buffer. */
     public ByteBuilder append(ByteBuffer source) {
         int size = source.remaining();
         reserve(size);
@@ -98,7 +101,7 @@ public final class ByteBuilder {
         return this;
     }
 
-    /** Encodes a text in small parts, so that a long one is never copied as a whole. */
+    /** Encodes a string as UTF-8 in small chunks, so that a long string is never copied as a whole. */
     public static void inUtf8(String text, Consumer<byte[]> parts) {
         int from = 0;
         while (from < text.length()) {
@@ -114,12 +117,11 @@ public final class ByteBuilder {
         length--;
     }
 
-    /** Keeps only the first bytes. */
     public void cutTo(int bytes) {
         length = bytes;
     }
 
-    /** Appends a number as the text formats show it. */
+    /** Appends a number, formatted as in the text exposition formats. */
     public ByteBuilder append(double value) {
         reserve(Decimals.LENGTH_MAX);
         length = Decimals.write(value, bytes, length);
@@ -138,7 +140,10 @@ public final class ByteBuilder {
         return this;
     }
 
-    /** Makes room, so that the next appends of this size follow the current content in the {@link #array}, or begin it. */
+    /**
+     * Grows or drains the buffer if necessary, so that the given number of bytes can be appended contiguously to the
+     * {@link #array}.
+     */
     public void reserve(int more) {
         if (more > bytes.length - length) {
             makeRoom(more);

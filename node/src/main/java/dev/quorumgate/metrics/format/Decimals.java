@@ -3,26 +3,26 @@ package dev.quorumgate.metrics.format;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes numbers for the text formats: the shortest decimal that parses as the same double, formatted as by Go
- * ({@code strconv.FormatFloat(x, 'g', -1, 64)}), except that negative zero is {@code 0}. Allocates nothing.
+ * Formats numbers for the text exposition formats, without allocating. The output is the shortest decimal that parses
+ * as the same double, as with Go's {@code strconv.FormatFloat(x, 'g', -1, 64)}, except that negative zero is {@code 0}.
  *
- * <p>The Pushgateway writes the same texts. Bounds become values of the label {@code le}, so another form could make
- * another series.
+ * <p>The output must match the Pushgateway's: bucket bounds become values of the {@code le} label, so a different
+ * spelling could create a different series.
  */
 public final class Decimals {
-    /** The most bytes that a number takes: {@code -2.2250738585072014e-308}. */
+    /** The maximum length of a formatted number, as in {@code -2.2250738585072014e-308}. */
     public static final int LENGTH_MAX = 24;
 
-    /** Decimal exponents of the first digit beyond which numbers are shown with an exponent. */
+    /** The range of decimal exponents outside which numbers are written in scientific notation. */
     private static final int PLAIN_EXPONENT_MIN = -4;
 
     private static final int PLAIN_EXPONENT_MAX = 5;
     private static final long PLAIN_WHOLE_END = 1_000_000;
 
-    /** All whole numbers below this are doubles, so their own digits are the shortest. */
+    /** Every integer below this limit is exactly representable as a double, so its own digits are the shortest form. */
     private static final double EXACT_WHOLE_END = 1L << 53;
 
-    /** The least number with so many digits. */
+    /** The smallest number with a given digit count, indexed by that count. */
     private static final long[] LEAST_OF_LENGTH = new long[19];
 
     static {
@@ -38,10 +38,10 @@ public final class Decimals {
     private Decimals() {}
 
     /**
-     * Writes a number.
+     * Writes the shortest decimal form of a number as ASCII.
      *
-     * @param out has {@link #LENGTH_MAX} bytes left at {@code at}
-     * @return the position behind the number
+     * @param out the destination, with at least {@link #LENGTH_MAX} bytes available from the offset
+     * @return the offset after the number
      */
     public static int write(double value, byte[] out, int at) {
         double magnitude = Math.abs(value);
@@ -61,7 +61,7 @@ public final class Decimals {
         return lay(ShortestDecimal.digits(bits, exponent), exponent, out, start);
     }
 
-    /** The number as {@link #write} writes it. */
+    /** Returns the output of {@link #write} as a string. */
     public static String format(double value) {
         byte[] text = new byte[LENGTH_MAX];
         return new String(text, 0, write(value, text, 0), StandardCharsets.ISO_8859_1);
@@ -73,7 +73,7 @@ public final class Decimals {
         return at + word.length;
     }
 
-    /** Writes {@code digits * 10^exponent}, plain or with an exponent. */
+    /** Writes {@code digits * 10^exponent} in plain or scientific notation. */
     private static int lay(long digits, int exponent, byte[] out, int at) {
         long significant = digits;
         int power = exponent;
@@ -81,7 +81,7 @@ public final class Decimals {
             significant /= 10;
             power++;
         }
-        // One byte is left free in front, where the digits before the point go.
+        // Leave one byte free in front, so that the digits before the decimal point can shift left.
         int end = writeDigits(significant, out, at + 1);
         int count = end - at - 1;
         int first = power + count - 1;
@@ -93,13 +93,13 @@ public final class Decimals {
         if (first < 0) {
             return layBelowOne(first, count, out, at);
         }
-        // A number without a fraction was whole and small, and is not laid out here.
+        // The number has a fraction, because small integers never reach this method.
         System.arraycopy(out, at + 1, out, at, first + 1);
         out[at + first + 1] = '.';
         return end;
     }
 
-    /** Puts {@code 0.} and zeros before the digits, which are one byte behind their start. */
+    /** Inserts {@code 0.} and leading zeros before digits that were already written one byte after the offset. */
     private static int layBelowOne(int first, int count, byte[] out, int at) {
         int zeros = 1 - first;
         System.arraycopy(out, at + 1, out, at + zeros, count);
@@ -121,12 +121,12 @@ public final class Decimals {
         return writeDigits(magnitude, out, end);
     }
 
-    /** Writes a whole number that is not negative. */
+    /** Writes a non-negative integer, and returns the offset after it. */
     private static int writeDigits(long number, byte[] out, int at) {
         int end = at + length(number);
         int position = end;
         long rest = number;
-        // Most of the work in ints, whose division is much cheaper.
+        // Do most of the work in ints, whose division is much cheaper.
         while (rest > Integer.MAX_VALUE) {
             long higher = rest / 100_000_000;
             int lower = (int) (rest - higher * 100_000_000);
@@ -144,9 +144,8 @@ public final class Decimals {
         return end;
     }
 
-    /** How many digits a number has. */
     private static int length(long number) {
-        // 1233 / 4096 is log10(2), so this is right or one too many.
+        // 1233 / 4096 approximates log10(2), so the estimate is exact or one too high.
         int length = (((Long.SIZE - Long.numberOfLeadingZeros(number | 1)) * 1233) >> 12) + 1;
         return number < LEAST_OF_LENGTH[length] ? length - 1 : length;
     }

@@ -5,19 +5,19 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The distinct bucket bounds or quantiles of one metric, in the order of the body. */
+/** Collects the bucket bounds or quantiles of one metric in input order, and detects duplicates. */
 public final class DistinctBounds {
     private static final double[] NONE = {};
 
     private double[] bounds = NONE;
     private int size;
 
-    /** The bounds as a set; null while each bound is above the one before, as it should be. */
+    /** The bounds as a set, or null as long as they arrive in the expected ascending order. */
     private @Nullable Set<Double> seen;
 
-    /** Adds a bound; returns false if it exists already. */
+    /** Adds a bound, or returns false if it is a duplicate. */
     public boolean add(double bound) {
-        // Negative zero is shown as zero, so it is the same bound.
+        // Negative zero is formatted as zero, so it is the same bound.
         double canonical = bound + 0.0;
         if (seen == null && size > 0 && !(canonical > bounds[size - 1])) {
             seen = new HashSet<>();

@@ -1,16 +1,17 @@
 package dev.quorumgate.metrics.format;
 
 /**
- * A name that is escaped by the scheme {@code values}: {@code U__}, then two underscores for each underscore, and the code point of each
- * character that legacy names cannot have, {@code _2e_}.
+ * Decodes a name in the Prometheus {@code values} escaping scheme. An escaped name starts with {@code U__}, doubles
+ * each underscore, and replaces each character that is invalid in legacy names with its code point, such as
+ * {@code _2e_}.
  *
- * <p>As in the Pushgateway, a push has such names only in its path, and a code point has one to five hexadecimal
+ * <p>As in the Pushgateway, only names in the push path are unescaped, and a code point has one to five hexadecimal
  * digits.
  */
 public final class EscapedName {
     public static final String PREFIX = "U__";
 
-    /** The most digits of a code point. */
+    /** The maximum number of hexadecimal digits in an escaped code point. */
     private static final int DIGITS_MAX = 5;
 
     private final String escaped;
@@ -21,7 +22,7 @@ public final class EscapedName {
         this.escaped = escaped;
     }
 
-    /** Unescapes a name. A name with any malformed escape is returned as it is. */
+    /** Unescapes a name, or returns it unchanged if any escape is malformed. */
     static String unescape(String written) {
         return written.startsWith(PREFIX) ? new EscapedName(written).unescape() : written;
     }
@@ -41,7 +42,10 @@ public final class EscapedName {
         return name.toString();
     }
 
-    /** Reads the code point after an underscore, and the underscore that ends it; returns false if there is none. */
+    /**
+     * Consumes a hexadecimal code point and its closing underscore, and appends the character. Returns false if the
+     * escape is malformed.
+     */
     private boolean appendCodePoint() {
         int end = escaped.indexOf('_', position);
         if (end < 0 || end - position > DIGITS_MAX) {
@@ -63,7 +67,10 @@ public final class EscapedName {
         return !surrogate;
     }
 
-    /** For ASCII only; {@link Character#digit} accepts digits of all scripts. */
+    /**
+     * Returns the value of an ASCII hexadecimal digit, or -1. {@link Character#digit} alone would accept digits of all
+     * scripts.
+     */
     private static int hexDigit(char c) {
         return c < 0x80 ? Character.digit(c, 16) : -1;
     }

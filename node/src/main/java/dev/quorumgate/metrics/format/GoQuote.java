@@ -3,14 +3,14 @@ package dev.quorumgate.metrics.format;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Quotes input for error messages as Go's {@code %q} does: unprintable characters and malformed bytes are escaped. Long input is cut off,
- * since a body may have a token of megabytes.
+ * Quotes input for error messages like Go's {@code %q}, escaping unprintable characters and malformed bytes. Long input
+ * is truncated, because a single token in a body can be megabytes long.
  */
 public final class GoQuote {
-    /** The most characters between the quotes. */
+    /** The number of output characters after which quoted input is truncated. */
     static final int LENGTH_MAX = 200;
 
-    /** For text without quotes. */
+    /** The placeholder quote character for unquoted output. */
     private static final char NO_QUOTE = 0;
 
     private GoQuote() {}
@@ -32,7 +32,10 @@ public final class GoQuote {
         return quoted.append('"').toString();
     }
 
-    /** Appends the character at a position, or the byte if it is malformed, and escapes it if necessary. Returns its size in bytes. */
+    /**
+     * Appends the UTF-8 character or malformed byte at an offset, escaped if necessary. Returns the number of bytes
+     * consumed.
+     */
     public static int appendAt(StringBuilder out, byte[] bytes, int at, int to) {
         return appendAt(out, bytes, at, to, NO_QUOTE);
     }
@@ -47,7 +50,7 @@ public final class GoQuote {
         return Utf8.length(codePoint);
     }
 
-    /** Quotes a byte as a character, by the code point of the same number, as Go does. */
+    /** Quotes a byte as the character with the same code point, as Go does. */
     public static String quoteByte(byte b) {
         StringBuilder quoted = new StringBuilder("'");
         append(quoted, b & 0xFF, '\'');
@@ -95,7 +98,10 @@ public final class GoQuote {
         }
     }
 
-    /** As in Go: letters, marks, numbers, punctuation, symbols and the ASCII blank. */
+    /**
+     * Returns whether Go considers a code point printable: a letter, mark, number, punctuation, symbol or the ASCII
+     * space.
+     */
     private static boolean isPrintable(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL,

@@ -1,32 +1,32 @@
 package dev.quorumgate.metrics.format;
 
 /**
- * The body of a push is malformed. Nothing reaches the log, and no failure is recorded for the group. A value rather than a fault, so it
- * has no stack trace.
+ * Thrown if a push body is malformed. Nothing reaches the Raft log, and no failure is recorded for the group. This is
+ * an expected outcome rather than a bug, so the exception has no stack trace.
  */
 public final class MalformedPushException extends Exception {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Creates an exception with the response for the client.
+     * Creates an exception whose message is sent to the client.
      *
-     * @param message the body of the answer, without its last line feed
+     * @param message the response body, without the trailing newline
      */
     public MalformedPushException(String message) {
         super(message, null, false, false);
     }
 
     /**
-     * Creates an exception with several lines.
+     * Creates an exception with a multi-line message.
      *
-     * @param message the first line, in the Pushgateway's words where it has any
-     * @param details the lines below it: where the mistake is, and what to do; empty ones are left out
+     * @param message the first line, in the Pushgateway's wording where possible
+     * @param details further lines, with the position of the error and the remedy; empty lines are omitted
      */
     public MalformedPushException(String message, String... details) {
         this(text(message, details));
     }
 
-    /** The same with another line. */
+    /** Returns a copy of this exception with a line appended to the message. */
     public MalformedPushException with(String detail) {
         return new MalformedPushException(String.valueOf(getMessage()), detail);
     }

@@ -3,11 +3,11 @@ package dev.quorumgate.metrics.format;
 import dev.quorumgate.common.text.Utf16;
 
 /**
- * Which names metrics and labels may have. This is a setting of the node that receives a push. The other nodes apply and expose all names
- * that it has accepted.
+ * The validation scheme for metric and label names. Only the node that receives a push validates names; the other nodes
+ * apply and expose whatever that node accepted.
  */
 public enum NameRules {
-    /** ASCII letters, digits and underscores, not beginning with a digit; colons too in metric names. */
+    /** Allows ASCII letters, digits and underscores, but no leading digit. Metric names may also contain colons. */
     LEGACY {
         @Override
         public boolean allowsMetric(String name) {
@@ -25,7 +25,7 @@ public enum NameRules {
         }
     },
 
-    /** Any text that is not empty, without halves of surrogate pairs. */
+    /** Allows any non-empty string without unpaired surrogates. */
     UTF8 {
         @Override
         public boolean allowsMetric(String name) {
@@ -43,21 +43,19 @@ public enum NameRules {
         }
     };
 
-    /** Whether a metric may have this name. */
     public abstract boolean allowsMetric(String name);
 
-    /** Whether a label may have this name. */
     public abstract boolean allowsLabel(String name);
 
-    /** The label name of a path component, which may not be allowed. */
+    /** Decodes a label name from a URL path segment, without validating the result. */
     public abstract String labelInPath(String written);
 
-    /** Whether a legacy name may begin with this character. */
+    /** Returns whether a legacy (ASCII) name may start with the given character. */
     public static boolean isStart(int c, boolean colonAllowed) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (c == ':' && colonAllowed);
     }
 
-    /** Whether a legacy name may continue with this character. */
+    /** Returns whether a legacy (ASCII) name may contain the given character after its first position. */
     public static boolean isContinuation(int c, boolean colonAllowed) {
         return isStart(c, colonAllowed) || (c >= '0' && c <= '9');
     }

@@ -1,6 +1,6 @@
 package dev.quorumgate.metrics.format;
 
-/** The range of the schemas of native histograms. A higher schema has narrower buckets. */
+/** The range of valid native histogram schemas. A higher schema has narrower buckets. */
 public final class NativeSchemas {
     public static final int MIN = -4;
     public static final int MAX = 8;

@@ -7,25 +7,32 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the memory that a parser takes. A small body is charged its worst case in advance. A large one could never be parsed at that price, so it is
- * charged for its lines and labels, and its series share equal labels. For one body.
+ * Accounts for the memory used to parse one push body. A small body is charged its worst case in advance. The worst
+ * case of a large body would never fit, so a large body is charged per line and label, and its labels are interned.
+ * Single-use.
  */
 public final class ParserMemory {
-    /** Memory for a byte of a body while it is parsed, nearly at worst: a body of nothing but short samples. */
+    /** The near worst-case parser memory per body byte, reached by a body that consists only of short samples. */
     public static final int WORST_BYTES_PER_BYTE = 24;
 
-    /** The same at best: the metrics as they are stored and as they are encoded, with the references to their labels. */
+    /**
+     * The best-case parser memory per body byte: the metrics in stored and encoded form, with references to their
+     * labels.
+     */
     public static final int LEAST_BYTES_PER_BYTE = 3;
 
-    /** For a body that is paid for, or needs no limit. */
+    /** An instance that charges nothing, for a body that was charged in advance or needs no limit. */
     public static final ParserMemory UNCOUNTED = new ParserMemory(bytes -> {}, 0, null);
 
     private static final int SMALL_BODY_BYTES = 1 << 20;
 
-    /** A line or a message that begins a metric family. One that only adds a series takes less. */
+    /**
+     * The memory for a text line or protobuf message that starts a metric family. Adding a series to a family takes
+     * less.
+     */
     private static final int ITEM_BYTES = 500;
 
-    /** A label with its two strings and its entry in {@link #labels}, beside their characters. */
+    /** The memory for a label, its two strings and its entry in {@link #labels}, excluding the characters. */
     private static final int LABEL_BYTES = 170;
 
     private final LongConsumer take;
@@ -34,7 +41,7 @@ public final class ParserMemory {
     /** The number of bytes that may still be charged before the worst case is reached. */
     private long bytesLeft;
 
-    /** Comparable, so that labels with one hash code stay quick to find. */
+    /** The key of an interned label. It is comparable, so that lookups stay fast when hash codes collide. */
     private record LabelKey(String name, String value) implements Comparable<LabelKey> {
         @Override
         public int compareTo(LabelKey other) {
@@ -50,9 +57,9 @@ public final class ParserMemory {
     }
 
     /**
-     * Charges the memory that depends only on the length of a body.
+     * Starts the accounting for a body, and charges the memory that depends only on its length.
      *
-     * @param take is called before memory is used, with the number of bytes, and may throw
+     * @param take called with a number of bytes before that memory is used; may throw
      */
     public static ParserMemory forBody(int length, LongConsumer take) {
         long worst = (long) (WORST_BYTES_PER_BYTE - 1) * length; // the body itself is counted already
@@ -65,12 +72,15 @@ public final class ParserMemory {
         return memory;
     }
 
-    /** Counts a line of text, or a message of protobuf. */
+    /** Charges the memory for one text line or protobuf message. */
     public void countItem() {
         take(ITEM_BYTES);
     }
 
-    /** Returns a label, which other series of the body may have too. */
+    /**
+     * Returns a label with the given name and value. In a large body, equal labels share one instance and are charged
+     * once.
+     */
     public Label label(String name, String value) {
         if (labels == null) {
             return new Label(name, value);

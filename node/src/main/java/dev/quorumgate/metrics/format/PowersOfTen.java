@@ -3,9 +3,9 @@ package dev.quorumgate.metrics.format;
 import java.math.BigInteger;
 
 /**
- * Powers of ten with 126 significant bits, as {@link ShortestDecimal} multiplies with them: 10<sup>e</sup> is
- * {@code (high(e) * 2^63 + low(e)) * 2^(floorLog2(e) - 125)}, or a little less, as the number in parentheses is cut to a whole
- * one and 1 is added.
+ * A table of powers of ten with 126 significant bits, for {@link ShortestDecimal}. 10<sup>e</sup> is slightly less than
+ * {@code (highBits(e) * 2^63 + lowBits(e)) * 2^(floorLog2(e) - 125)}, because the significand is truncated to an
+ * integer and then incremented.
  */
 final class PowersOfTen {
     /** The smallest exponent in the table: the one that scales the largest double. */
@@ -44,7 +44,10 @@ final class PowersOfTen {
         return HALVES[2 * (exponent - MIN_EXPONENT) + 1];
     }
 
-    /** The largest n with {@code 2^n <= 10^exponent}. The factor is log2(10) in units of 2^-38, exact enough for the table. */
+    /**
+     * Returns the largest n with {@code 2^n <= 10^exponent}. Uses log2(10) in units of 2^-38, which is precise enough
+     * for the table's range.
+     */
     static int floorLog2(int exponent) {
         return (int) ((exponent * 913_124_641_741L) >> 38);
     }

@@ -1,15 +1,15 @@
 package dev.quorumgate.metrics.format;
 
 /**
- * Finds the shortest decimal for a double: of all decimals that parse as this double, those with the fewest digits, and of these the
- * closest. The decimal is {@code digits * 10^exponent}; its digits may end in zeros.
+ * Finds the shortest decimal that parses as a given double, choosing the closest if several are equally short. The
+ * result is {@code digits * 10^exponent}, where the digits may have trailing zeros.
  *
- * <p>The JDK cannot do it: {@link Double#toString(double)} is not always shortest before JDK 19, and always prints two
- * digits after that.
+ * <p>{@link Double#toString(double)} is unsuitable: its output is not always shortest before JDK 19, and always has at
+ * least two digits in later versions.
  *
- * <p>Source: Raffaello Giulietti, "The Schubfach way to render doubles" (2020). The idea: choose the exponent so that the
- * decimals with it lie just dense enough for one or more of them to fall among the numbers that read back as the double.
- * Then at most one decimal with a digit less can fall there, and only four candidates need a look.
+ * <p>Source: Raffaello Giulietti, "The Schubfach way to render doubles" (2020). The algorithm chooses the exponent at
+ * which decimals are just dense enough that at least one lies in the double's rounding interval. At most one decimal
+ * with one digit fewer can then lie in the interval, so only four candidates need to be checked.
  */
 final class ShortestDecimal {
     private static final int FRACTION_BITS = 52;
@@ -22,28 +22,29 @@ final class ShortestDecimal {
     private ShortestDecimal() {}
 
     /**
-     * The exponent of the decimal.
+     * Returns the base-10 exponent of a double's shortest decimal.
      *
-     * @param bits a finite double above zero, as bits
+     * @param bits the raw bits of a finite, positive double
      */
     static int exponent(long bits) {
         int q = binaryExponent(bits);
-        // Logarithms to base 10 of 2 and of 3/4, in units of 2^-41: the width of the interval is 2^q, or 3/4 of that.
+        // The constants are log10(2) and -log10(3/4), in units of 2^-41. The rounding interval is 2^q wide, or 3/4 of
+        // that.
         long width = q * 661_971_961_083L;
         return (int) ((isDenserBelow(bits, q) ? width - 274_743_187_321L : width) >> 41);
     }
 
     /**
-     * The digits of the decimal, at most 17 of them.
+     * Returns the digits, at most 17, of a double's shortest decimal.
      *
-     * @param bits a finite double above zero, as bits
-     * @param exponent what {@link #exponent} says for it
+     * @param bits the raw bits of a finite, positive double
+     * @param exponent the result of {@link #exponent} for the same bits
      */
     static long digits(long bits, int exponent) {
         int q = binaryExponent(bits);
         long c = significand(bits);
-        // The double is c * 2^q. What reads back as it lies between left and right, in units of 2^(q-2); the bounds
-        // themselves only if c is even, as ties go to even.
+        // The double is c * 2^q. Its rounding interval runs from left to right, in units of 2^(q-2). The bounds are
+        // included only if c is even, because ties round to even.
         long odd = c & 1;
         long center = 4 * c;
         long left = isDenserBelow(bits, q) ? center - 1 : center - 2;
@@ -83,14 +84,17 @@ final class ShortestDecimal {
         return ((bits >>> FRACTION_BITS) & EXPONENT_MASK) == 0 ? fraction : fraction | HIDDEN_BIT;
     }
 
-    /** Whether the doubles below this one lie half as far apart as those above it: so it is for powers of two. */
+    /**
+     * Returns whether the gap to the next lower double is half the gap to the next higher double, which is the case for
+     * powers of two.
+     */
     private static boolean isDenserBelow(long bits, int q) {
         return (bits & (HIDDEN_BIT - 1)) == 0 && q > EXPONENT_MIN;
     }
 
     /**
-     * {@code x} times a power of ten from the table, divided by 2^127. Rounded to odd: where something was cut off, the
-     * last bit is set, so that comparing with a whole number gives what the uncut product would.
+     * Multiplies {@code x} by a {@link PowersOfTen} significand, and divides by 2^127. Rounds to odd: the last bit is
+     * set if the result is inexact, so that integer comparisons behave as for the exact product.
      */
     private static long scale(long high, long low, long x) {
         long fraction = ((high * x) >>> 1) + Math.multiplyHigh(low, x);

@@ -4,15 +4,16 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts ASCII bytes to strings, and mostly returns the same string for the same bytes: the lines of a body repeat the same few names and
- * values. Used by one thread.
+ * Converts ASCII bytes to strings, and deduplicates them on a best-effort basis, because the lines of a push repeat the
+ * same few names and values. Not thread-safe.
  *
- * <p>It saves memory, not time: a parsed push of 50,000 series with three labels takes a third less heap, and as protobuf two fifths less.
+ * <p>The pool saves memory, not time: a parsed push of 50,000 series with three labels uses a third less heap, or two
+ * fifths less for protobuf.
  */
 public final class StringPool {
     private static final int PLACES = 128;
 
-    /** Longer strings rarely repeat. */
+    /** The maximum length of a pooled string. Longer strings rarely repeat. */
     private static final int LENGTH_MAX = 48;
 
     private final @Nullable String[] strings = new @Nullable String[PLACES];

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class Utf8 {
     private Utf8() {}
 
-    /** The text of these bytes; null if they are not UTF-8. */
+    /** Decodes a byte range, or returns null if it is not valid UTF-8. */
     public static @Nullable String decode(byte[] bytes, int from, int to) {
         for (int at = from; at < to; ) {
             int codePoint = codePointAt(bytes, at, to);
@@ -19,7 +19,7 @@ public final class Utf8 {
         return new String(bytes, from, to - from, StandardCharsets.UTF_8);
     }
 
-    /** The code point at {@code at}; -1 if it is malformed or does not end before {@code to}. */
+    /** Returns the code point at an offset, or -1 if its encoding is malformed or extends beyond {@code to}. */
     static int codePointAt(byte[] bytes, int at, int to) {
         int first = bytes[at];
         if (first >= 0) {
@@ -56,7 +56,7 @@ public final class Utf8 {
         return bits < least || bits > Character.MAX_CODE_POINT || surrogate ? -1 : bits;
     }
 
-    /** The size of a code point in bytes. */
+    /** Returns the number of bytes in a code point's UTF-8 encoding. */
     static int length(int codePoint) {
         if (codePoint < 0x80) {
             return 1;

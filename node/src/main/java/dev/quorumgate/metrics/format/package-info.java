@@ -1,4 +1,4 @@
-/** Names, numbers and strings, which all formats share. */
+/** Utilities for names, numbers and strings that all exposition formats share. */
 @NullMarked
 package dev.quorumgate.metrics.format;
 

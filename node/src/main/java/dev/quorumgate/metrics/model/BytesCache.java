@@ -17,13 +17,13 @@ public final class BytesCache<V> {
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
     private record Entry<V>(byte[] bytes, V value) {}
 
-    /** Returns the value for this part of an array; null if it is not known. */
+    /** Returns the value cached for a byte range, or null on a cache miss. */
     public @Nullable V get(byte[] bytes, int from, int to) {
         Entry<V> known = to - from > BYTES_MAX ? null : slots.get(slot(bytes, from, to));
         return known != null && Arrays.equals(known.bytes, 0, known.bytes.length, bytes, from, to) ? known.value : null;
     }
 
-    /** Keeps a value, which must be immutable and depend on these bytes alone. */
+    /** Caches the value for a byte range. The value must be immutable, and depend only on those bytes. */
     public void put(byte[] bytes, int from, int to, V value) {
         if (to - from <= BYTES_MAX) {
             slots.lazySet(slot(bytes, from, to), new Entry<>(Arrays.copyOfRange(bytes, from, to), value));

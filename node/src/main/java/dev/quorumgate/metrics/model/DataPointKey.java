@@ -1,9 +1,9 @@
 package dev.quorumgate.metrics.model;
 
 /**
- * The series and the times of an exported point. Times are Unix nanoseconds by the clock of the sender.
+ * Identifies an OTLP data point by its series and timestamps. Timestamps are Unix nanoseconds from the sender's clock.
  *
- * @param series a hash of the scope, the metric and the attributes
- * @param startNanos 0 if it was not sent
+ * @param series a hash of the instrumentation scope, the metric and the attributes
+ * @param startNanos the point's start time, or 0 if the sender omitted it
  */
 public record DataPointKey(long series, long startNanos, long timeNanos) {}

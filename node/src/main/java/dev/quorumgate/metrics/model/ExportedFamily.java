@@ -3,22 +3,28 @@ package dev.quorumgate.metrics.model;
 import java.util.HexFormat;
 import java.util.List;
 
-/** A metric of an OTLP export, with the name and the values that it has in Prometheus. Several points can have the same labels. */
+/**
+ * A metric from an OTLP export, translated to its Prometheus name and values. Several data points can have the same
+ * labels.
+ */
 public record ExportedFamily(FamilyMetadata metadata, Temporality temporality, List<Point> points) {
-    /** What the value of a point means. */
+    /** How a data point's value relates to earlier values of its series. */
     public enum Temporality {
-        /** A level, which replaces the stored one. */
+        /** A current value, like a gauge, which replaces the stored value. */
         CURRENT,
         /** The change since the previous export. */
         DELTA,
-        /** The sum since the start of its stream. */
+        /** The running sum since the data point's start time. */
         CUMULATIVE
     }
 
-    /** One value. */
+    /** An OTLP data point, translated to a Prometheus metric. */
     public record Point(PushedMetric metric, DataPointKey place) {}
 
-    /** Returns the value of a level that has ended. It is a gauge with the NaN by which Prometheus marks a stale series. */
+    /**
+     * Returns the encoded value that marks the end of a gauge series: the NaN that Prometheus uses as its staleness
+     * marker.
+     */
     public static byte[] noValue() {
         return HexFormat.of().parseHex("120909020000000000f07f");
     }

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one export shows of its process. Apart from the host it has only hashes, because a resource can have secrets. See {@code docs/internals/otlp.md}.
+ * The identifying data that one OTLP export provides about the process that sent it. All attributes except the host
+ * name are hashed, because resource attributes can contain secrets. See {@code docs/internals/otlp.md}.
  *
- * @param resource the hash of all attributes of the resource
- * @param attributes for each of them, 16 bits of the hash of its key and 16 of that of its value; sorted
- * @param name the hash of its instance id and its process id; 0 if it has neither
- * @param host the attribute {@code host.name}; it may be empty
- * @param parent the entry of {@code attributes} for the process id of its parent; 0 if it names none
- * @param content the hash of an export with deltas that another process may send too; otherwise 0
- * @param startNanos the earliest start of its cumulative points, or else of its deltas; otherwise {@code timeNanos}
- * @param timeNanos the latest time of its points
+ * @param resource the hash of all resource attributes
+ * @param attributes one sorted entry per resource attribute, with 16 bits of the key's hash and 16 bits of the value's
+ *     hash
+ * @param name the hash of the instance ID and process ID, or 0 if both are absent
+ * @param host the {@code host.name} attribute, which may be empty
+ * @param parent the attribute entry that the parent process has for its process ID, or 0 if the export names no parent
+ * @param content the content hash of a delta export that another process could also send, otherwise 0
+ * @param startNanos the earliest start time of the cumulative points, or else of the delta points, or else
+ *     {@code timeNanos}
+ * @param timeNanos the latest timestamp of the data points
  */
 public record ExportingProcess(
         Keys keys,
@@ -29,28 +32,45 @@ public record ExportingProcess(
         Set<Trait> traits,
         List<Warning> warnings) {
     /**
-     * The keys under which the cluster looks for the process. Each is 0 if the export gives none.
+     * The keys for looking up an exporting process among the known processes. A key is 0 if the export does not provide
+     * it.
      *
-     * @param byTime from the start of its cumulative points, or from the end of its deltas
-     * @param previous the key {@code byTime} of the deltas before these
-     * @param byName from its name, which other runs may have too
+     * @param byTime the key derived from the start time of the cumulative points, or from the end time of the delta
+     *     points
+     * @param previous the {@code byTime} key of the preceding delta export
+     * @param byName the key derived from the instance ID and process ID, which other runs may share
      */
     public record Keys(long byTime, long previous, long byName) {}
 
-    /** The log has these names. */
+    /**
+     * A property of an export that affects how its process is identified. The constant names are stored in the Raft
+     * log.
+     */
     public enum Trait {
-        /** See {@link StreamIds#of}. */
+        /**
+         * The process has an instance ID or is otherwise uniquely identified, so {@link StreamIds#of} groups its
+         * streams by approximate start time.
+         */
         NAMED,
-        /** Its name belongs to one process. */
+        /** The instance ID and process ID identify a single process. */
         UNIQUE,
-        /** Its instance id and its keys prove who it is, even if another attribute has changed. */
+        /** The instance ID and the lookup keys identify the process even if another attribute has changed. */
         CERTAIN,
-        /** Its request has another resource with the same name and times, so only all attributes identify it. */
+        /**
+         * The request contains another resource with the same IDs and timestamps, so only the full attribute set
+         * identifies the process.
+         */
         SIBLING,
         CUMULATIVE,
-        /** Its clock is so fine that only forks and the resources of one collector share a start. */
+        /**
+         * The clock resolution is so high that only forked processes and the resources of one collector share a start
+         * time.
+         */
         NANOSECONDS,
-        /** A point whose start equals its time has an unknown start. From an SDK with a coarse clock, it may just be young. */
+        /**
+         * The sender marks an unknown start time by setting it to the point's timestamp. For SDKs with a coarse clock,
+         * equal times may just mean that the series is new.
+         */
         MARKS_UNKNOWN_STARTS
     }
 

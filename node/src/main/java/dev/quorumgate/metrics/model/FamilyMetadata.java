@@ -14,15 +14,15 @@ public final class FamilyMetadata {
     private final Optional<String> help;
     private final Optional<String> unit;
 
-    /** Kept because each write needs it for the state hash; 0 until it is computed. */
+    /** The cached hash, which every write needs for the state hash; 0 until computed. */
     private long hash64;
 
     /**
-     * Creates the metadata of a family. All texts must be {@linkplain Utf16#isWellFormed well-formed}.
+     * Creates the metadata of a family. All strings must be {@linkplain Utf16#isWellFormed well-formed}.
      *
-     * @param name metric name
-     * @param help HELP text; an empty text differs from an absent one
-     * @param unit unit, which only protobuf has
+     * @param name the metric name
+     * @param help the HELP text; an empty string differs from an absent text
+     * @param unit the unit, or empty if the push specifies none
      */
     public FamilyMetadata(String name, MetricType type, Optional<String> help, Optional<String> unit) {
         this.name = Utf16.requireWellFormed(name);
@@ -53,13 +53,13 @@ public final class FamilyMetadata {
         return unit;
     }
 
-    /** Returns the {@link Hash64} of all parts. */
+    /** Returns the {@link Hash64} of the name, type, HELP text and unit. */
     public long hash64() {
         long known = hash64;
         if (known == 0) {
             known = Hash64.mix(Hash64.of(name), type.number());
             known = Hash64.mix(Hash64.mix(known, help), unit);
-            hash64 = known; // two threads may compute it, with the same result
+            hash64 = known; // benign race: all threads compute the same value
         }
         return known;
     }

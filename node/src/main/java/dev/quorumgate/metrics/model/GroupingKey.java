@@ -23,7 +23,10 @@ public final class GroupingKey implements Comparable<GroupingKey> {
     /** Maximum number of labels. Keys are copied, compared and added to each metric, and real keys have few labels. */
     public static final int LABELS_MAX = 1000;
 
-    /** The label that each series without an instance gets, so that Prometheus does not fill in the address of the gateway. */
+    /**
+     * The empty label added to every series without an instance, so that Prometheus does not fill in the gateway's
+     * address.
+     */
     public static final Label NO_INSTANCE = new Label("instance", "");
 
     private static final byte ESCAPE = 0;
@@ -64,19 +67,19 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return new GroupingKey(List.copyOf(sorted), encode(job, sorted));
     }
 
-    /** Like {@link #of(Collection)}, with a map from names to values. */
+    /** Returns the key for a map from label names to values; see {@link #of(Collection)}. */
     public static GroupingKey of(Map<String, String> labels) {
         List<Label> pairs = new ArrayList<>(labels.size());
         new TreeMap<>(labels).forEach((name, value) -> pairs.add(new Label(name, value)));
         return of(pairs);
     }
 
-    /** Returns the key without further labels, which is the lowest one of its job. */
+    /** Returns the key with only the {@code job} label, which sorts first among that job's keys. */
     public static GroupingKey ofJob(String job) {
         return of(List.of(new Label(JOB, job)));
     }
 
-    /** Reads the result of {@link #encoded}. */
+    /** Decodes a key from the bytes returned by {@link #encoded}. */
     public static GroupingKey decode(byte[] encoded) {
         List<String> parts = new ArrayList<>();
         ByteArrayOutputStream part = new ByteArrayOutputStream();
@@ -106,7 +109,6 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return labels;
     }
 
-    /** Returns the value of {@code job}. */
     public String job() {
         for (Label label : labels) {
             if (label.name().equals(JOB)) {
@@ -121,7 +123,6 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return labels.stream().map(Label::name).toList();
     }
 
-    /** Returns whether both keys have the same label names. */
     public boolean hasNamesOf(GroupingKey other) {
         boolean isSame = labels.size() == other.labels.size();
         for (int i = 0; isSame && i < labels.size(); i++) {
@@ -131,8 +132,9 @@ public final class GroupingKey implements Comparable<GroupingKey> {
     }
 
     /**
-     * Returns the keys that this one can mean, itself first, because an empty value can mean an absent label. Series of a group
-     * without an instance have {@code instance=""}, so the key without that label comes before the one without any empty label.
+     * Returns the keys to try, in order, when looking up a group, because an empty value may stand for an absent label.
+     * The order is this key, then this key without {@code instance=""} (which is added to series without an instance),
+     * then this key without any empty label.
      */
     public List<GroupingKey> readings() {
         List<Label> stated =
@@ -143,28 +145,27 @@ public final class GroupingKey implements Comparable<GroupingKey> {
                 .toList();
     }
 
-    /** Returns the key without this label, which must not be the job. */
+    /** Returns this key without the given label, which must not be {@code job}. */
     public GroupingKey without(Label label) {
         return labels.contains(label)
                 ? of(labels.stream().filter(each -> !each.equals(label)).toList())
                 : this;
     }
 
-    /** Returns the labels as a map. */
     public SortedMap<String, String> asMap() {
         SortedMap<String, String> map = new TreeMap<>();
         labels.forEach(label -> map.put(label.name(), label.value()));
         return map;
     }
 
-    /** Returns whether the key has a label with this name. */
     public boolean has(String name) {
         return Collections.binarySearch(labels, new Label(name, ""), Label.BY_NAME) >= 0;
     }
 
     /**
-     * Returns the key as bytes whose unsigned order is the order of keys: the job, then name and value of each other label. Each
-     * string is in UTF-8, with 00 written as 00 FF, and ends with 00 01. The caller must not change the array.
+     * Returns the binary encoding, whose unsigned byte order matches the key order: the job, then the name and value of
+     * each other label. Each string is UTF-8, with 00 escaped as 00 FF, and is terminated by 00 01. The caller must not
+     * modify the array.
      */
     public byte[] encoded() {
         return encoded;
@@ -191,7 +192,7 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return Long.hashCode(hash);
     }
 
-    /** Returns a text for people: {@code {job="a",zone="eu"}}. */
+    /** Returns a human-readable form, such as {@code {job="a",zone="eu"}}. */
     @Override
     public String toString() {
         return Label.format(labels);
@@ -202,7 +203,7 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         for (Label label : sorted) {
             characters += label.name().length() + label.value().length();
         }
-        // at most three bytes for a character, and two at the end of each part
+        // At most three bytes per character, plus a two-byte terminator per string.
         byte[] out = new byte[3 * characters + 4 * sorted.size()];
         int length = writePart(job, out, 0);
         for (Label label : sorted) {
@@ -213,7 +214,7 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return Arrays.copyOf(out, length);
     }
 
-    /** Returns the position after the part. */
+    /** Writes an escaped, terminated string, and returns the offset after it. */
     private static int writePart(String part, byte[] out, int from) {
         int at = from;
         for (byte b : part.getBytes(StandardCharsets.UTF_8)) {

@@ -21,7 +21,7 @@ public final class Hash64 {
         return of(bytes, 0, bytes.length);
     }
 
-    /** Returns the hash of a part of an array. */
+    /** Returns the hash of a byte range. */
     public static long of(byte[] bytes, int from, int to) {
         long hash = (to - from) * STEP;
         int position = from;
@@ -39,12 +39,12 @@ public final class Hash64 {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the hash of the hashed data followed by an optional text. */
+    /** Combines a running hash with an optional string. */
     public static long mix(long hash, Optional<String> text) {
         return mix(hash, text.isPresent() ? of(text.get()) : -1);
     }
 
-    /** Returns the hash of the hashed data followed by {@code next}. */
+    /** Combines a running hash with the next value. */
     public static long mix(long hash, long next) {
         long mixed = (hash ^ next) * 0xBF58476D1CE4E5B9L;
         mixed ^= mixed >>> 29;

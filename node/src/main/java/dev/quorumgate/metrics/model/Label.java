@@ -10,7 +10,7 @@ public record Label(String name, String value) {
     /** Sorts by name, as labels are stored and exposed. */
     public static final Comparator<Label> BY_NAME = (a, b) -> CodePointOrder.compare(a.name, b.name);
 
-    /** Maximum length of the result of {@link #format} in characters, because a label value may have megabytes. */
+    /** The length in characters at which {@link #format} truncates, because a label value can be megabytes long. */
     private static final int FORMAT_LENGTH_MAX = 1000;
 
     public Label {
@@ -18,7 +18,7 @@ public record Label(String name, String value) {
         Utf16.requireWellFormed(value);
     }
 
-    /** Returns a label set in its usual notation, {@code {job="a",zone="eu"}}. A long text is cut. */
+    /** Formats a label set in Prometheus notation, such as {@code {job="a",zone="eu"}}. Long output is truncated. */
     public static String format(List<Label> labels) {
         StringBuilder text = new StringBuilder("{");
         for (Label label : labels) {

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over metrics in canonical form without decoding them: call {@link #nextMetric}, then {@link #nextLabel} for each
- * label. Positions are offsets into {@link #bytes}. For one thread.
+ * Iterates over the encoded metrics of a {@link MetricFamily} without decoding them: call {@link #nextMetric}, then
+ * {@link #nextLabel} for each label. Positions are offsets into {@link #bytes}. Not thread-safe.
  */
 public final class MetricCursor {
     private static final int LABEL = (1 << 3) | 2;
@@ -31,12 +31,15 @@ public final class MetricCursor {
         this.bytes = bytes;
     }
 
-    /** Creates a cursor without metrics, for {@link #restart}. */
+    /** Creates an empty cursor, to be positioned later with {@link #restart}. */
     public MetricCursor() {
         this(new byte[0]);
     }
 
-    /** Moves before the first metric of another family. A cursor for each family would be half of the garbage of a scrape. */
+    /**
+     * Repositions this cursor before the first metric of a family. Cursors are reused, because one cursor per family
+     * would account for half of a scrape's garbage.
+     */
     public MetricCursor restart(MetricFamily family) {
         return family.restart(this);
     }
@@ -53,13 +56,16 @@ public final class MetricCursor {
         restart(other.bytes, null).moveTo(other.metricStart);
     }
 
-    /** Moves to the metric with this {@link #metricStart}, before its first label. */
+    /** Moves to the metric that starts at the given offset, before its first label. */
     public void moveTo(int start) {
         metricEnd = start;
         nextMetric();
     }
 
-    /** Returns whether two equally long lists of metrics have the same labels. Each push asks this, so it creates no cursors. */
+    /**
+     * Returns whether two encoded metric lists have pairwise equal labels. Both must have the same number of metrics.
+     * Runs for every push, so it allocates no cursors.
+     */
     public static boolean haveSameLabels(byte[] a, byte[] b) {
         int inA = 0;
         int inB = 0;
@@ -118,32 +124,32 @@ public final class MetricCursor {
         return true;
     }
 
-    /** Returns the array to which all positions refer. The next metric may be in another one. */
+    /** Returns the array to which all offsets refer. The next metric may be in a different array. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** Returns the start of the metric, with its tag and length. */
+    /** Returns the start offset of the current metric, including its tag and length. */
     public int metricStart() {
         return metricStart;
     }
 
-    /** Returns the end of the metric. */
+    /** Returns the offset just after the current metric. */
     public int metricEnd() {
         return metricEnd;
     }
 
-    /** Returns the start of the encoded labels. They end where the value begins. */
+    /** Returns the start offset of the current metric's labels, which end at {@link #valueStart}. */
     public int labelsStart() {
         return labelsStart;
     }
 
-    /** Returns the start of the fields after the labels. They end with the metric. */
+    /** Returns the start offset of the current metric's value fields, which end at {@link #metricEnd}. */
     public int valueStart() {
         return valueStart;
     }
 
-    /** Returns a copy of the fields after the labels. */
+    /** Returns a copy of the current metric's encoded value fields. */
     public byte[] value() {
         return Arrays.copyOfRange(bytes, valueStart, metricEnd);
     }
@@ -178,12 +184,15 @@ public final class MetricCursor {
         return labels;
     }
 
-    /** Returns whether the metric has the same labels as the current one of {@code other}. */
+    /** Returns whether the current metrics of both cursors have the same labels. */
     public boolean hasLabelsOf(MetricCursor other) {
         return Arrays.equals(bytes, labelsStart, valueStart, other.bytes, other.labelsStart, other.valueStart);
     }
 
-    /** Compares the current metrics like {@link PushedMetric#EXPOSITION_ORDER}. This moves both cursors among their labels. */
+    /**
+     * Compares the current metrics of both cursors in {@link PushedMetric#EXPOSITION_ORDER}. Changes the label position
+     * of both cursors.
+     */
     public int compareLabels(MetricCursor other) {
         labelPosition = labelsStart;
         other.labelPosition = other.labelsStart;

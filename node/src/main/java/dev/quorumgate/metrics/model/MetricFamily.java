@@ -45,13 +45,18 @@ public final class MetricFamily {
         return new MetricFamily(metadata, NO_METRICS, 0);
     }
 
-    /** Creates a family that is too large for one array. Each part has whole metrics, and is needed only while a cursor is in it. */
+    /**
+     * Creates a family that is too large for one array. Each chunk contains whole metrics, and is needed only while a
+     * cursor is reading it.
+     */
     public static MetricFamily ofParts(
             FamilyMetadata metadata, Iterable<byte[]> parts, int metricCount, long byteCount) {
         return new MetricFamily(metadata, NO_METRICS, parts, metricCount, byteCount);
     }
 
-    /** Creates a family that uses {@code metrics} directly. They must be in canonical form, and not change afterwards. */
+    /**
+     * Wraps encoded metrics without copying them. The array must be in canonical form, and must not change afterwards.
+     */
     public static MetricFamily ofCanonical(FamilyMetadata metadata, byte[] metrics) {
         int count = 0;
         for (MetricCursor cursor = new MetricCursor(metrics); cursor.nextMetric(); ) {
@@ -60,7 +65,7 @@ public final class MetricFamily {
         return new MetricFamily(metadata, metrics, count);
     }
 
-    /** Like {@link #ofCanonical(FamilyMetadata, byte[])}, for metrics whose number is known. */
+    /** Wraps encoded metrics like {@link #ofCanonical(FamilyMetadata, byte[])}, but skips counting them. */
     public static MetricFamily ofCanonical(FamilyMetadata metadata, byte[] metrics, int metricCount) {
         return new MetricFamily(metadata, metrics, metricCount);
     }
@@ -77,7 +82,7 @@ public final class MetricFamily {
         return metadata.type();
     }
 
-    /** Returns the same values with another type, which must fit this one. */
+    /** Returns a family with the same values and the given type, which must be compatible with the current type. */
     public MetricFamily as(MetricType type) {
         if (type == type()) {
             return this;
@@ -91,7 +96,10 @@ public final class MetricFamily {
         return ofCanonical(new FamilyMetadata(name(), type, metadata.help(), metadata.unit()), typed);
     }
 
-    /** Returns the metrics in canonical form. The caller must not change the array. Parts are copied, which {@link #cursor} avoids. */
+    /**
+     * Returns the encoded metrics as one array, which the caller must not modify. This copies a chunked family; use
+     * {@link #cursor} to avoid the copy.
+     */
     public byte[] metrics() {
         if (parts == null) {
             return metrics;
@@ -106,7 +114,7 @@ public final class MetricFamily {
         return parts == null ? List.of(metrics) : parts;
     }
 
-    /** Returns the same family in one array, for readers that pass it several times. */
+    /** Returns this family backed by a single array, for callers that iterate over it repeatedly. */
     public MetricFamily joined() {
         return parts == null ? this : new MetricFamily(metadata, metrics(), metricCount);
     }
@@ -159,7 +167,10 @@ public final class MetricFamily {
         private int length;
         private int metricCount;
 
-        /** Metrics without labels of their own all have the list of the grouping labels, which is thus encoded once. */
+        /**
+         * The most recently encoded label list. Metrics that have only grouping labels share one list, which is
+         * therefore encoded once.
+         */
         private List<Label> lastLabels = List.of();
 
         private byte[] encodedLabels = {};
@@ -170,7 +181,7 @@ public final class MetricFamily {
          * @param labels all labels, sorted by name; the list must not change afterwards
          * @param value the other fields of the {@code io.prometheus.client.Metric}
          */
-        @SuppressWarnings("ReferenceEquality") // the instance is what matters
+        @SuppressWarnings("ReferenceEquality") // identity comparison is intended
         public Builder add(List<Label> labels, byte[] value) {
             if (labels != lastLabels) {
                 encodedLabels = encode(labels);
@@ -209,7 +220,7 @@ public final class MetricFamily {
             return out;
         }
 
-        /** Adds the current metric of a cursor as it is. */
+        /** Adds an unchanged copy of the cursor's current metric. */
         public Builder add(MetricCursor metric) {
             int size = metric.metricEnd() - metric.metricStart();
             reserve(size);
@@ -219,12 +230,12 @@ public final class MetricFamily {
             return this;
         }
 
-        /** Adds the labels of the current metric of a cursor, without a value. */
+        /** Adds a metric with the cursor's current labels and no value. */
         public Builder addLabels(MetricCursor metric) {
             return add(metric, NO_METRICS);
         }
 
-        /** Adds the labels of the current metric of a cursor, with another value. */
+        /** Adds a metric with the cursor's current labels and the given value. */
         public Builder add(MetricCursor labels, byte[] value) {
             byte[] metric = withValue(labels, value);
             reserve(metric.length);
@@ -233,7 +244,7 @@ public final class MetricFamily {
             return this;
         }
 
-        /** Returns one metric in canonical form, with the labels of the current metric of a cursor and another value. */
+        /** Encodes a single metric with the cursor's current labels and the given value. */
         public static byte[] withValue(MetricCursor metric, byte[] value) {
             int labelBytes = metric.valueStart() - metric.labelsStart();
             int size = labelBytes + value.length;
@@ -249,7 +260,7 @@ public final class MetricFamily {
             return length;
         }
 
-        /** Returns the family, and begins a new one. */
+        /** Builds the family, and resets this builder for reuse. */
         public MetricFamily build(FamilyMetadata metadata) {
             MetricFamily family = new MetricFamily(metadata, Arrays.copyOf(bytes, length), metricCount);
             length = 0;
@@ -261,13 +272,13 @@ public final class MetricFamily {
             return 2 + varintSize(name.length) + name.length + varintSize(value.length) + value.length;
         }
 
-        /** Returns the position after the bytes. */
+        /** Copies bytes into {@code out}, and returns the offset after them. */
         private static int write(byte[] part, byte[] out, int from) {
             System.arraycopy(part, 0, out, from, part.length);
             return from + part.length;
         }
 
-        /** Returns the position after the number. */
+        /** Writes a protobuf varint, and returns the offset after it. */
         private static int writeVarint(int value, byte[] out, int from) {
             int at = from;
             int rest = value;

@@ -3,7 +3,7 @@ package dev.quorumgate.metrics.model;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The type of a metric family, with its number in the client model. */
+/** The type of a metric family, with its enum number in the Prometheus protobuf format. */
 public enum MetricType {
     COUNTER(0),
     GAUGE(1),
@@ -21,7 +21,7 @@ public enum MetricType {
         this.number = number;
     }
 
-    /** Returns the type with this number in the client model; empty if there is none. */
+    /** Returns the type with the given protobuf enum number, or empty if the number is unknown. */
     public static Optional<MetricType> ofNumber(int number) {
         for (MetricType type : ALL) {
             if (type.number == number) {
@@ -31,7 +31,7 @@ public enum MetricType {
         return Optional.empty();
     }
 
-    /** Returns the number in the client model. */
+    /** Returns the enum number in the Prometheus protobuf format. */
     public int number() {
         return number;
     }
@@ -57,16 +57,17 @@ public enum MetricType {
     }
 
     /**
-     * Returns whether families of both types can be exposed as one. An untyped family states no type, so it fits every plain
-     * type.
+     * Returns whether families of both types can be exposed as one family. Equal types are compatible, and untyped is
+     * also compatible with counter and gauge.
      */
     public boolean fits(MetricType other) {
         return this == other || ((this == UNTYPED || other == UNTYPED) && isPlain() && other.isPlain());
     }
 
     /**
-     * Returns the tag of the field of {@code io.prometheus.client.Metric} for a value of this type, which must be plain. The
-     * messages in these fields are the same, so another tag gives a value another type.
+     * Returns the protobuf tag of this type's value field in {@code io.prometheus.client.Metric}. Supports only
+     * counter, gauge and untyped. Their value messages have the same layout, so replacing the tag changes a value's
+     * type.
      */
     public byte valueTag() {
         int field = switch (this) {

@@ -2,7 +2,9 @@ package dev.quorumgate.metrics.model;
 
 import java.util.List;
 
-/** A metric family as a client pushed it. Its syntax is correct. Whether it can be stored is decided later. */
+/**
+ * A metric family as a client pushed it. The family is syntactically valid, but may still be rejected by later checks.
+ */
 public record PushedFamily(FamilyMetadata metadata, List<PushedMetric> metrics) {
     public String name() {
         return metadata.name();

@@ -19,12 +19,12 @@ public final class PushedMetric {
     private final boolean fitsType;
 
     /**
-     * Creates a metric that uses {@code value} directly, which must not change afterwards.
+     * Creates a metric without copying {@code value}, which must not change afterwards.
      *
-     * @param labels labels in the order of the body; names may occur twice
-     * @param value the fields of the {@code io.prometheus.client.Metric} except the labels
-     * @param timestamp the timestamp of the metric, for which the push will be refused
-     * @param fitsType whether the metric has a value of the type of its family
+     * @param labels the labels in input order, possibly with duplicate names
+     * @param value the encoded fields of the {@code io.prometheus.client.Metric}, except the labels
+     * @param timestamp the sample timestamp, if any, which causes the push to be rejected
+     * @param fitsType true if the value has the type of the metric's family
      */
     public PushedMetric(List<Label> labels, byte[] value, Optional<String> timestamp, boolean fitsType) {
         this.labels = List.copyOf(labels);
@@ -42,7 +42,7 @@ public final class PushedMetric {
         return value;
     }
 
-    /** Returns the timestamp as text; empty if there is none, as is required. */
+    /** Returns the sample timestamp as a string, or empty if the metric has none. A valid push has no timestamps. */
     public Optional<String> timestamp() {
         return timestamp;
     }
@@ -55,19 +55,25 @@ public final class PushedMetric {
         return new PushedMetric(newLabels, value, timestamp, fitsType);
     }
 
-    /** Returns whether the timestamp is more likely the end of the value, as in {@code m 412 870}. */
+    /**
+     * Returns whether the timestamp has at most three characters, and is therefore probably part of a value with a
+     * thousands separator, as in {@code m 412 870}.
+     */
     public boolean hasTimestampOfThreeDigits() {
         return timestamp.filter(text -> text.length() <= 3).isPresent();
     }
 
-    /** Keeps a timestamp of three digits, so that the push is refused instead of storing a thousandth of its value. */
+    /**
+     * Returns this metric without its timestamp. A timestamp of up to three digits is kept, so that a push of
+     * {@code m 412 870} is rejected instead of being stored as 412.
+     */
     PushedMetric withoutTimestamp() {
         return timestamp.isEmpty() || hasTimestampOfThreeDigits()
                 ? this
                 : new PushedMetric(labels, value, Optional.empty(), fitsType);
     }
 
-    /** Returns the same number as a value of another plain type. */
+    /** Returns a metric with the same value and the given type: counter, gauge or untyped. */
     public PushedMetric as(MetricType type) {
         byte[] typed = value.clone();
         typed[0] = type.valueTag();

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The points of an export that were not stored.
+ * A summary of the data points that were rejected from an OTLP export.
  *
- * @param reasons the first few different ones
+ * @param reasons the first few distinct rejection reasons
  */
 public record RefusedPoints(long count, List<String> reasons) {
     public static final RefusedPoints NONE = new RefusedPoints(0, List.of());
@@ -34,7 +34,7 @@ public record RefusedPoints(long count, List<String> reasons) {
         return count == 0;
     }
 
-    /** Returns a sentence for the sender. */
+    /** Returns the error message for the sender, with the number of rejected points and the reasons. */
     public String text() {
         return count + (count == 1 ? " point was" : " points were") + " not stored: " + String.join("\n", reasons);
     }

@@ -1,18 +1,27 @@
 package dev.quorumgate.metrics.model;
 
 /**
- * The ids under which a cumulative point is remembered. Times are Unix nanoseconds by the clock of the sender.
+ * The IDs under which the last value of a cumulative OTLP stream is tracked. A stream is one series of one process with
+ * one start time. Timestamps are Unix nanoseconds from the sender's clock.
  *
- * @param sender a hash of the resource and of {@code startNanos}; the streams of a sender are remembered and forgotten together
- * @param id a hash that is the same for the points of one series from one process
- * @param startNanos the start of the stream, or a little earlier
- * @param timeNanos the time of the point
+ * @param sender a hash of the resource and {@code startNanos}; all streams of a sender are stored and evicted together
+ * @param id a hash that is equal for all points of the stream
+ * @param startNanos the stream's start time, possibly rounded down
+ * @param timeNanos the data point's timestamp
  */
 public record StreamIds(long sender, long id, long startNanos, long timeNanos) {
-    /** The streams of a named process that start within about a second have one sender, which saves memory. */
+    /**
+     * The number of low bits cleared from start times if the process has an instance ID or is otherwise uniquely
+     * identified. Streams that start within about a second then share one sender, which saves memory.
+     */
     private static final int SAME_START_BITS = 30;
 
-    /** Returns the stream of a point, for the hash of all attributes of its resource. */
+    /**
+     * Computes the stream IDs for a data point.
+     *
+     * @param resource the hash of all resource attributes
+     * @param isNamed true if the process has an instance ID or is otherwise uniquely identified
+     */
     public static StreamIds of(long resource, boolean isNamed, DataPointKey place) {
         long exact = place.startNanos();
         long start = Math.max(1, isNamed ? exact >> SAME_START_BITS << SAME_START_BITS : exact);

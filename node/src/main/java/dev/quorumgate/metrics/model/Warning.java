@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A doubt about what a job has sent. Its sender and the page of its job show it, and it is no failure.
+ * A warning that a job's data was probably not handled as its sender intended. It is returned to the sender and shown
+ * on the job page, but does not count as a failure.
  *
- * @param subject the name of a metric, or another detail; it may be empty
+ * @param subject the affected metric name or another detail; may be empty
  */
 public record Warning(Kind kind, String subject) {
     private static final int SUBJECT_LENGTH_MAX = 300;
 
-    /** The log and the store have these names. */
+    /** The cause of a warning. The constant names are persisted in the Raft log and the store. */
     public enum Kind {
         AMBIGUOUS(
                 "this process cannot be distinguished from others, so its sums may be wrong after a retry or a simultaneous start; give each process its own service.instance.id, such as a UUID, or name the metric in the rule key levels if only its last value counts"),
@@ -62,7 +63,7 @@ public record Warning(Kind kind, String subject) {
         subject = Utf16.cut(subject, SUBJECT_LENGTH_MAX);
     }
 
-    /** Returns the first warning of each kind. */
+    /** Merges two collections, keeping the first warning of each kind. */
     public static List<Warning> distinct(Collection<Warning> some, Collection<Warning> more) {
         if (some.isEmpty() && more.isEmpty()) {
             return List.of();
@@ -72,7 +73,7 @@ public record Warning(Kind kind, String subject) {
         return List.copyOf(first.values());
     }
 
-    /** Returns the cause and the remedy. */
+    /** Returns the human-readable message, with the cause and the remedy. */
     public String text() {
         return subject.isEmpty()
                 ? kind.text

@@ -1,8 +1,8 @@
 /**
- * The values of the domain: grouping keys, labels, metric families.
+ * The domain's value types: grouping keys, labels and metric families.
  *
- * <p>The gateway interprets names, types and labels, but not sample values. So the metrics of a family are stored as
- * bytes of the public client model. The node that receives the push writes these bytes once. They are then stored,
+ * <p>The gateway interprets names, types and labels, but not sample values, so a family's metrics are stored as bytes
+ * in the Prometheus protobuf format. The node that receives a push encodes these bytes once. They are then stored,
  * hashed, compared and served unchanged. Start at {@link dev.quorumgate.metrics.model.GroupingKey}, then
  * {@link dev.quorumgate.metrics.model.MetricFamily}.
  */

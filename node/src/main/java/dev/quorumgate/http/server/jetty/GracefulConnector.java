@@ -20,12 +20,15 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.Callback;
 
-/** Listens on an address, and keeps connections open between requests. When it stops, it waits for requests under way. */
+/**
+ * A Jetty connector that keeps idle connections open between requests, and waits for in-flight requests during
+ * shutdown.
+ */
 public class GracefulConnector extends ServerConnector {
-    /** How long a stop waits for requests. */
+    /** How long shutdown waits for in-flight requests. */
     public static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Closes idle connections soon when the node stops: each Prometheus server keeps one open. */
+    /** The idle timeout during shutdown. It is short, because every Prometheus server keeps an idle connection open. */
     private static final Duration STOPPING_IDLE_TIMEOUT = Duration.ofMillis(500);
 
     private static final long CHECK_MILLIS = 200;
@@ -34,21 +37,23 @@ public class GracefulConnector extends ServerConnector {
     private final BooleanSupplier hasRoom;
 
     /**
-     * @param acceptors threads that accept connections; -1 for Jetty's default
-     * @param hasRoom whether idle connections between two requests may stay open
+     * Creates the connector.
+     *
+     * @param acceptors the number of acceptor threads, or -1 for Jetty's default
+     * @param hasRoom returns whether idle connections may stay open between requests
      */
-    @SuppressWarnings("this-escape") // the setter of Jetty only stores the value
+    @SuppressWarnings("this-escape") // Jetty's setter only stores the value
     public GracefulConnector(Server server, int acceptors, BooleanSupplier hasRoom, ConnectionFactory... factories) {
         super(server, CoalescingExecutor.of(server.getThreadPool()), null, null, acceptors, 1, factories);
         this.hasRoom = hasRoom;
         setShutdownIdleTimeout(STOPPING_IDLE_TIMEOUT.toMillis());
     }
 
-    /** Creates connections that notice when their client has closed them. */
+    /** Creates an endpoint that can detect a client disconnect during a request. */
     @Override
     protected SocketChannelEndPoint newEndPoint(SocketChannel client, ManagedSelector selector, SelectionKey key)
             throws IOException {
-        // So a client that has vanished is noticed, and firewalls keep idle connections.
+        // TCP keepalive detects dead clients, and stops firewalls from dropping idle connections.
         client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
         if (client.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
             client.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
@@ -60,9 +65,9 @@ public class GracefulConnector extends ServerConnector {
     }
 
     /**
-     * Tells HTTP/2 clients to send no more requests, and waits until their connections are closed. Jetty would reset requests that wait for
-     * their response, since their connection is idle. So a connection with such requests gets the full stop timeout, and one without them a
-     * short one.
+     * Sends GOAWAY to HTTP/2 clients, and returns a future that completes when all connections are closed. Jetty would
+     * reset requests that are waiting for a response, because their connection is idle. A connection with open streams
+     * therefore gets the full stop timeout, and other connections get a short timeout.
      */
     @Override
     public CompletableFuture<Void> shutdown() {
@@ -79,7 +84,10 @@ public class GracefulConnector extends ServerConnector {
         return stopped;
     }
 
-    /** Without this, a connection was seen to stay open when its last request ended just as the stop began. */
+    /**
+     * Periodically shortens the idle timeout of HTTP/2 connections that have no streams left. Otherwise a connection
+     * can stay open if its last request completes just as shutdown starts.
+     */
     private void shortenIdleTimeouts() {
         for (EndPoint client : getConnectedEndPoints()) {
             if (PeekingEndPoint.http(client) instanceof HTTP2Connection http2

@@ -15,12 +15,18 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 import org.eclipse.jetty.util.BufferUtil;
 
-/** Creates HTTP/1 connections whose long headers share a limited amount of memory. Jetty limits only each request by itself. */
+/**
+ * Creates HTTP/1 connections whose long headers share a memory budget. Jetty only limits the headers of individual
+ * requests.
+ */
 public final class HeaderLimitingConnectionFactory extends HttpConnectionFactory {
-    /** A request line and headers up to this size never need that memory, so other clients cannot keep them out. */
+    /**
+     * The size of the request line and headers that is exempt from the memory budget, so that other clients cannot
+     * block typical requests.
+     */
     private static final int USUAL_BYTES = 8 << 10;
 
-    /** The parser's buffer doubles when it is full, and its text is copied. */
+    /** The estimated heap usage per header byte. The parser's buffer doubles when full, and its content is copied. */
     private static final int BYTES_PER_BYTE = 4;
 
     private final MemoryBudget budget;
@@ -57,7 +63,7 @@ public final class HeaderLimitingConnectionFactory extends HttpConnectionFactory
 
         Parser(RequestHandler handler, HttpCompliance compliance) {
             super(handler, getHttpConfiguration().getRequestHeaderSize(), compliance);
-            setHeaderCacheSize(0); // it would take 100 kB for each connection, from its second request on
+            setHeaderCacheSize(0); // the cache takes 100 kB per connection, from the second request on
         }
 
         @Override

@@ -11,16 +11,23 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Ends a connection with its response if there is no memory to keep it. The response says so, and the client opens another one for its next push. A
- * connection that was closed silently could lose that push.
+ * Closes a connection after its response if keeping it alive would use too much memory. The response announces the
+ * close, so the client opens a new connection for its next push. An unannounced close could lose that push.
  */
 public final class KeepAliveLimit extends Handler.Wrapper {
-    /** The parser of a connection keeps the buffers of its longest request. */
+    /**
+     * The longest URI or header value after which a connection is kept alive. A connection's parser retains the buffers
+     * of its longest request.
+     */
     private static final int KEPT_CHARS_MAX = 4 << 10;
 
     private final BooleanSupplier hasRoom;
 
-    /** @param hasRoom whether connections may stay open between two requests */
+    /**
+     * Creates the handler.
+     *
+     * @param hasRoom returns whether connections may stay open between requests
+     */
     public KeepAliveLimit(BooleanSupplier hasRoom) {
         this.hasRoom = hasRoom;
     }

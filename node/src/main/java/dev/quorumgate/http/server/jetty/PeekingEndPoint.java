@@ -19,12 +19,12 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that detects that its client has closed it, even while the web server handles a request and does not read from it.
- * Java cannot look into a socket without reading from it. So the bytes before the end, which are further requests or TLS records, are kept
- * here for the next read.
+ * An endpoint that detects a client disconnect even while Jetty is handling a request and not reading. Java cannot peek
+ * at a socket, so this class reads ahead, and buffers any bytes before EOF (pipelined requests or TLS records) for the
+ * next read.
  */
 public final class PeekingEndPoint extends SocketChannelEndPoint {
-    /** Behind more bytes than this, the end of a connection is not noticed. */
+    /** The read-ahead limit. A disconnect is not detected if more unread bytes precede it. */
     static final int AHEAD_BYTES_MAX = 16 << 10;
 
     private static final int PART_BYTES = 1 << 10;
@@ -32,13 +32,17 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
     private final Executor executor;
     private final BooleanSupplier hasRoom;
     private final Object reading = new Object();
-    /** Bytes that were read from the socket, and that the web server has not consumed yet. */
+    /** Bytes that were read from the socket but not yet consumed by Jetty. */
     private ByteBuffer ahead = BufferUtil.EMPTY_BUFFER;
 
-    /** Whether bytes have arrived since this side last sent some, or since the start. */
+    /** True if bytes have arrived since the server last wrote, or since the connection opened. */
     private volatile boolean wasSentSomething;
 
-    /** @param hasRoom whether idle connections between two requests may stay open */
+    /**
+     * Creates the endpoint.
+     *
+     * @param hasRoom returns whether idle connections may stay open between requests
+     */
     PeekingEndPoint(
             SocketChannel channel,
             ManagedSelector selector,
@@ -52,8 +56,8 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
     }
 
     /**
-     * Keeps idle connections between two requests open while there are few. If the server closed a connection just when its client reuses
-     * it, the push would be lost, since clients of a Pushgateway do not retry.
+     * Ignores the idle timeout between requests, unless too many connections are open. Closing a connection just as its
+     * client reuses it would lose the push, because Pushgateway clients do not retry.
      */
     @Override
     protected void onIdleExpired(TimeoutException timeout) {
@@ -62,7 +66,7 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
         }
     }
 
-    /** The HTTP connection of a client, with or without TLS. */
+    /** Returns an endpoint's HTTP connection, unwrapping TLS if present. */
     static @Nullable Connection http(EndPoint client) {
         return client.getConnection() instanceof SslConnection tls
                 ? tls.getSslEndPoint().getConnection()
@@ -70,15 +74,15 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
     }
 
     /**
-     * Whether the client of a request has closed its connection, or with HTTP/2 has cancelled the request. Any thread may ask until the
-     * request is answered, and does not wait.
+     * Returns a non-blocking check for whether a request's client has closed the connection or cancelled its HTTP/2
+     * stream. Any thread may run the check until the response is sent.
      */
     public static BooleanSupplier hasClientGone(Request request) {
         Connection connection = request.getConnectionMetaData().getConnection();
         EndPoint client = connection.getEndPoint();
         if (connection instanceof HTTP2Connection http2) {
             int stream = Integer.parseInt(request.getId());
-            // The connection is read all the time, and forgets streams that were reset.
+            // Jetty reads an HTTP/2 connection continuously, and removes streams that were reset.
             return () -> !client.isOpen() || http2.getSession().getStream(stream) == null;
         }
         EndPoint socket = client instanceof SslConnection.SslEndPoint tls
@@ -89,30 +93,29 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
 
     private boolean isBetweenRequests() {
         if (isOutputShutdown() || isInputShutdown()) {
-            return false; // one side has closed its half
+            return false; // half-closed
         }
         Connection connection = http(this);
         if (connection instanceof HTTP2Connection http2) {
             return http2.getSession().getStreams().isEmpty();
         }
-        // An interim response (100 Continue) counts as one as well.
+        // An interim response (100 Continue) also counts as an outgoing message.
         return connection != null
                 && connection.getMessagesIn() <= connection.getMessagesOut()
-                // Before the first request the handshake may not have ended.
+                // Before the first request, the TLS handshake may still be in progress.
                 && (connection == getConnection() || connection.getMessagesIn() > 0)
                 && !wasSentSomething
                 && !getWriteFlusher().isPending();
     }
 
-    /** Whether the client has closed the connection, or its half of it. Does not wait. */
+    /** Returns whether the client has closed or half-closed the connection. Does not block. */
     boolean isEndedByClient() {
         synchronized (reading) {
             if (!isOpen() || isInputShutdown()) {
                 return true;
             }
             try {
-                // If the web server waits for bytes, it notices the end itself, and would miss bytes that are read
-                // here.
+                // If Jetty is waiting for data, it detects EOF itself, and would miss bytes that are read here.
                 while (!isFillInterested() && ahead.remaining() < AHEAD_BYTES_MAX) {
                     ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
                     int count = getChannel().read(part);
@@ -126,7 +129,7 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
                 }
                 return false;
             } catch (IOException e) {
-                return true; // reset
+                return true; // connection reset
             }
         }
     }

@@ -8,7 +8,7 @@ import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.Callback;
 
-/** Responds to clients that connect to the TLS port without TLS, as Go's server does. */
+/** Responds with 400 to clients that send plaintext HTTP to the TLS port, as Go's HTTP server does. */
 public final class PlainHttpRefusal extends DetectorConnectionFactory {
     private static final String HEAD = "HTTP/1.0 400 Bad Request\r\n\r\n";
     private static final String TEXT = "Client sent an HTTP request to an HTTPS server.\n";

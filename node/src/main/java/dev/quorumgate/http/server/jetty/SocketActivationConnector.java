@@ -12,8 +12,8 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Server;
 
 /**
- * Accepts connections on the socket that systemd has passed to this process. Java can use only a socket that is standard input: {@code
- * scripts/quorumgate} puts it there, as {@code StandardInput=socket} does in a unit.
+ * Accepts connections on the socket that systemd passes to this process. Java can inherit a socket only as standard
+ * input, so either {@code scripts/quorumgate} or {@code StandardInput=socket} in the unit must put it there.
  *
  * <p>Source: sd_listen_fds(3).
  */
@@ -29,18 +29,18 @@ public final class SocketActivationConnector extends GracefulConnector {
         super(server, 1, hasRoom, factories);
         setHost(((InetSocketAddress) socket.getLocalAddress()).getAddress().getHostAddress());
         open(socket);
-        // Waits with a selector of its own: Java closes the socket when it interrupts a thread that waits for it, or
-        // when the web server closes its selector.
+        // Use a separate selector: Java closes the socket if a thread blocked on it is interrupted, or if Jetty closes
+        // its own selector.
         socket.configureBlocking(false);
         selector = Selector.open();
         connections = socket.register(selector, SelectionKey.OP_ACCEPT);
     }
 
     /**
-     * The socket, listening.
+     * Returns the listening socket inherited from systemd.
      *
-     * @param environment in which systemd says how many sockets there are, and for which process
-     * @throws IOException unless there is exactly one; the message says what to do
+     * @param environment the environment variables, in which systemd gives the number of sockets and the target process
+     * @throws IOException unless exactly one listening TCP socket was passed; the message includes the remedy
      */
     public static ServerSocketChannel take(Map<String, String> environment) throws IOException {
         String own = Long.toString(ProcessHandle.current().pid());
@@ -70,8 +70,8 @@ public final class SocketActivationConnector extends GracefulConnector {
     }
 
     /**
-     * Accepts no more connections. The socket stays open until the process ends: systemd keeps it, so that the next start serves clients
-     * that connect now, and Java would close standard error together with it.
+     * Stops accepting connections, but leaves the socket open until the process exits, because Java would also close
+     * standard error. systemd keeps the socket, so clients that connect now are served after the restart.
      */
     @Override
     public void close() {

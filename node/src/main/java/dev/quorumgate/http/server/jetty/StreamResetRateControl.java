@@ -12,25 +12,31 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.RateControl;
 
 /**
- * Jetty's rate control for one HTTP/2 connection, except that each side may reset a stream once after its response.
+ * Wraps Jetty's rate control for one HTTP/2 connection, and allows each side to reset a stream once after its response.
  *
- * <p>curl 7.88 resets each stream after a response without a body. Jetty would take that for a rapid reset attack and close the connection,
- * with all pushes in progress. That attack resets streams before their response, to exceed the limit on concurrent streams. Such resets
- * still count.
+ * <p>curl 7.88 resets every stream after a response without a body. Jetty would treat this as a rapid reset attack, and
+ * close the connection with all its in-flight pushes. A real attack resets streams before their response, to exceed the
+ * concurrent stream limit, and those resets are still rate-limited.
  */
 public final class StreamResetRateControl implements RateControl {
-    /** Several times the number of concurrent streams, because a client may open new streams before it resets the finished ones. */
+    /**
+     * The number of finished streams to track. It is several times the concurrent stream limit, because a client may
+     * open new streams before resetting finished ones.
+     */
     private static final int REMEMBERED = 512;
 
-    /** Jetty also counts its own resets. Both sides reset a stream that is refused before its body has arrived. */
+    /**
+     * The number of resets per stream that are exempt from rate control. Jetty also counts its own resets, and both
+     * sides reset a stream that is rejected before its body has arrived.
+     */
     private static final int FREE_RESETS = 2;
 
     private final RateControl others;
 
-    /** The free resets that are left, by the id of the stream, with the oldest response first. */
+    /** The remaining exempt resets by stream ID, oldest response first. */
     private final Map<Integer, Integer> free = new LinkedHashMap<>();
 
-    /** Events are the only way from a session to its rate control. */
+    /** Signals that a stream's response was sent. A session can reach its rate control only through events. */
     private record Answered(int stream) {}
 
     private StreamResetRateControl(RateControl others) {

@@ -1,6 +1,6 @@
 /**
- * Subclasses of the connectors and connections of Jetty. They use its protected methods, so check each of them when you
- * upgrade Jetty or Javalin.
+ * Subclasses of Jetty's connectors and connections. They rely on Jetty's protected methods, so review each class when
+ * upgrading Jetty or Javalin.
  */
 @NullMarked
 package dev.quorumgate.http.server.jetty;
