@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Compares senders that add to one group with senders that replace groups of their own, and small totals with large ones. */
+/**
+ * Compares the throughput of pushes that are aggregated into one group with that of pushes that replace one group per
+ * sender. Also compares totals with few series and with many.
+ */
 final class AggregationBench {
     private static final double ROUND_SECONDS = 3;
     private static final int MANY_SERIES = 100_000;
@@ -23,10 +26,10 @@ final class AggregationBench {
     private AggregationBench() {}
 
     /**
-     * The same server with other requests.
+     * Sends pushes with a custom path and body to a running server.
      *
-     * @param path of the group, by its number
-     * @param body from the usual ten gauges
+     * @param path maps a group number to the URL path after {@code /metrics/job/}
+     * @param body derives the request body from the default body of ten gauges
      */
     private record Senders(Subject server, IntFunction<String> path, UnaryOperator<String> body, boolean sendKeys)
             implements Subject.WithOtherRequests {
@@ -62,7 +65,7 @@ final class AggregationBench {
         }
     }
 
-    /** The first column is the one that the others are compared with. */
+    /** Measures each subject's push rate and CPU time per push. The first column is the reference for the ratios. */
     static Table compare(Plan plan, Map<String, Subject> columns) throws Exception {
         for (Subject subject : columns.values()) {
             plan.saturate(subject, NodeBench.WARM_UP_SECONDS / 3);
@@ -80,7 +83,10 @@ final class AggregationBench {
         return table;
     }
 
-    /** Stores a metric with this number of series, and returns senders that add to one of them at random. */
+    /**
+     * Stores a counter with the given number of series, and returns a subject whose pushes each increment a random
+     * series.
+     */
     private static Subject filled(QuorumgateSubject node, int series) throws Exception {
         String job = "sum" + series;
         for (int first = 0; first < series; first += SERIES_PER_FILL) {
@@ -102,7 +108,7 @@ final class AggregationBench {
         return "views_total{page=\"/articles/" + number + "\"} 1\n";
     }
 
-    /** Has the default buckets of client libraries. */
+    /** Returns a push body with one histogram that has the default buckets of the Prometheus client libraries. */
     private static String histogram() {
         return Stream.of("0.005", "0.01", "0.025", "0.05", "0.1", "0.25", "0.5", "1", "2.5", "5", "10", "+Inf")
                 .map(bound -> "run_seconds_bucket{le=\"" + bound + "\"} 1\n")

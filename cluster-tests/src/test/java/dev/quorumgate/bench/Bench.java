@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The program behind {@code scripts/bench}. It prints tables in Markdown. */
+/** The entry point of {@code scripts/bench}. Runs the selected benchmarks and prints the results as Markdown tables. */
 public final class Bench {
     private static final String AGAINST = "--against=";
 
@@ -24,7 +24,7 @@ public final class Bench {
 
     private Bench() {}
 
-    /** {@code scripts/bench --help} lists the arguments. */
+    /** Runs the benchmarks that the arguments select. {@code scripts/bench --help} lists the arguments. */
     public static void main(String[] arguments) throws Exception {
         Plan plan = List.of(arguments).contains("--quick") ? Plan.QUICK : Plan.FULL;
         double stolenBefore = ProcessFigures.stolenSeconds();
@@ -44,7 +44,10 @@ public final class Bench {
                 ProcessFigures.stolenSeconds() - stolenBefore);
     }
 
-    /** Returns these setups, followed by the compared ones of the baseline if there is one. */
+    /**
+     * Returns the setups for this checkout, followed by the baseline version of each {@code compared} setup if a
+     * baseline is given.
+     */
     private static List<Setup> columns(List<Setup> own, Optional<Path> baseline, List<Setup> compared) {
         return Stream.concat(own.stream(), compared.stream().flatMap(setup -> baseline.map(setup::of).stream()))
                 .toList();

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Sends a {@link Burst} to new processes: at the moment when they are ready, or after they have been idle. */
+/**
+ * Measures how newly started clusters handle a {@link Burst} of simultaneous pushes, both as soon as they are ready and
+ * after an idle period.
+ */
 final class BurstBench {
     private static final int CLIENTS = 3000;
     private static final double IDLE_SECONDS = 20;
@@ -33,7 +36,7 @@ final class BurstBench {
 
     Table run() throws IOException, InterruptedException {
         try (TestRun run = new TestRun(Path.of("bench/burst"))) {
-            burst(PushgatewaySubject.start(run)); // warms up the JVM of the load
+            burst(PushgatewaySubject.start(run)); // warms up the load generator's JVM
         }
         Table table = new Table("etcd", columns.keySet().toArray(String[]::new));
         for (int round = 0; round < plan.rounds(); round++) {

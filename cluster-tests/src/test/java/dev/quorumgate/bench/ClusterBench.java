@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Compares three nodes with three members of etcd: cold and warm, on the disk of this machine and on a slower one. */
+/**
+ * Compares a three-node cluster with a three-member etcd, before and after warm-up, on the local disk and on a
+ * simulated slow disk.
+ */
 final class ClusterBench {
     private static final Duration SLOW_SYNC = Duration.ofMillis(2);
     private static final double COLD_SECONDS = 10;
@@ -45,14 +48,17 @@ final class ClusterBench {
         return table;
     }
 
-    /** Traces only the log's thread. With the whole JVM under strace, all other threads would be slow too. */
+    /**
+     * Delays the fsync calls of the nodes. Only the Raft log thread is traced, because running the whole JVM under
+     * strace would slow all other threads too.
+     */
     private static void slowDown(TestRun run, Subject nodes) throws IOException, InterruptedException {
         for (long pid : nodes.pids()) {
             SlowDisk.attach(run, pid, SLOW_SYNC);
         }
     }
 
-    /** Measures only how the rate grows under load. */
+    /** Measures how the push rate grows under load, and skips the slow-disk scenarios. */
     Table warmUp() throws IOException, InterruptedException {
         try (TestRun run = new TestRun(Path.of("bench/three"))) {
             onThisDisk(run);
@@ -71,11 +77,11 @@ final class ClusterBench {
         }
     }
 
-    /** Returns the nodes, which are warm by then. */
+    /** Measures both clusters on the local disk, and returns the warmed-up Quorumgate nodes. */
     private QuorumgateSubject onThisDisk(TestRun ofNodes) throws IOException, InterruptedException {
         try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
             Subject etcd = EtcdSubject.start(run, List.of());
-            plan.saturate(etcd, COLD_SECONDS); // warms up the JVM of the load
+            plan.saturate(etcd, COLD_SECONDS); // warms up the load generator's JVM
         }
         try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
             Subject etcd = EtcdSubject.start(run, List.of());
@@ -83,7 +89,8 @@ final class ClusterBench {
             QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, setup);
             cold("", ours, nodes);
             plan.saturate(nodes, EARLY_SECONDS - COLD_SECONDS);
-            // One piece each. Short rounds in turn would give the compilers the time of etcd as well.
+            // One continuous round per cluster. Alternating short rounds would give the JIT compilers extra time while
+            // etcd is measured.
             String early = "pushes/s, after %.0f s of load".formatted(plan.seconds(EARLY_SECONDS));
             table.add(early, ours, plan.saturate(nodes, COLD_SECONDS).perSecond());
             plan.saturate(nodes, WARM_SECONDS - EARLY_SECONDS - COLD_SECONDS);

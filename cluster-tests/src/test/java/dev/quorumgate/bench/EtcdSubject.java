@@ -17,12 +17,15 @@ import java.util.Collections;
 import java.util.List;
 import javax.net.SocketFactory;
 
-/** Three members of etcd. They get each push as the value of a key, through their HTTP API, so that all subjects have the same client. */
+/**
+ * A three-member etcd cluster to benchmark against. Each push is written as the value of a key through etcd's HTTP API,
+ * so that all benchmarked servers use the same client.
+ */
 record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processes, SocketFactory sockets)
         implements Subject {
     private static final String URL = "http://127.0.0.1:";
 
-    /** @param prefix of the command of each member */
+    /** Starts three members, prepending {@code prefix} to each member's command line. */
     static Subject start(TestRun run, List<String> prefix) throws IOException, InterruptedException {
         return startEach(run, Collections.nCopies(3, prefix));
     }
@@ -31,7 +34,10 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
         return start(run, prefixes, URL, List.of(), SocketFactory.getDefault());
     }
 
-    /** Starts members that use TLS with clients, and mutual TLS with each other. The directory has their certificate. */
+    /**
+     * Starts members that use TLS with clients, and mutual TLS with each other. The {@code tls} directory contains
+     * their certificate.
+     */
     static Subject startWithTls(TestRun run, Path tls)
             throws IOException, InterruptedException, GeneralSecurityException {
         List<String> flags = List.of(
@@ -86,7 +92,7 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
         return subject;
     }
 
-    /** The position of the leader in the lists. */
+    /** Returns the leader's index in {@code addresses} and {@code processes}. */
     int leader() throws IOException, InterruptedException {
         for (int i = 0; i < addresses.size(); i++) {
             if (new Gateway(URI.create(URL + addresses.get(i).getPort()))

@@ -69,7 +69,10 @@ final class FailoverBench {
         return seconds;
     }
 
-    /** Its disks are slow from the start. A single slow member takes longest to start, and so becomes a follower. */
+    /**
+     * Returns etcd's failover time in seconds. The disks are slow from startup, so a single slow member takes longest
+     * to start and becomes a follower.
+     */
     private static double measureEtcd(Election election) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/failover-etcd"))) {
             List<List<String>> prefixes = new ArrayList<>();
@@ -91,7 +94,10 @@ final class FailoverBench {
         }
     }
 
-    /** Returns the {@link System#nanoTime} of the first success. Attempts overlap, because an early one may hang. */
+    /**
+     * Retries a write until it succeeds, and returns the {@link System#nanoTime} of the success. Attempts overlap,
+     * because an early attempt may hang.
+     */
     private static long firstWrite(Subject subject, InetSocketAddress address) throws Exception {
         CompletableFuture<Long> stored = new CompletableFuture<Long>().orTimeout(2, TimeUnit.MINUTES);
         Runnable attempt = () -> {

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Measures three single nodes, with few, more and many groups of 12 series. They take pushes in turn. */
+/**
+ * Measures how performance scales with the number of groups. Three standalone nodes hold 1,000, 10,000 and 100,000
+ * groups of 12 series, and are measured in alternating rounds.
+ */
 record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
     private static final double ROUND_SECONDS = 4;
 
@@ -75,7 +78,8 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
 
     private void measureIdleAndRestart() throws IOException, InterruptedException {
         add("memory when idle, MiB", ProcessFigures.residentMib(node.pids().get(0)));
-        // Only now, because the node then keeps the text, which it does not for Prometheus.
+        // Measured after the memory, because an uncompressed scrape makes the node cache the plain text, which
+        // Prometheus's scrapes do not.
         ScrapeLoad scrapes = new ScrapeLoad(node);
         scrapes.identity();
         for (int round = 0; round < plan.rounds(); round++) {

@@ -4,7 +4,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Compares the resident memory and the scrapes of one node with those of a Pushgateway while groups and load grow. */
+/** Compares the resident memory and scrape times of one node and a Pushgateway as the group count and the load grow. */
 record MemoryBench(Plan plan, Table table, String column, Subject subject) {
     private static final String PUSHGATEWAY = "Pushgateway, no checks";
     private static final double SETTLE_SECONDS = 10;

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 final class NodeBench {
     static final double WARM_UP_SECONDS = 45;
 
-    /** Long enough to include pauses of the garbage collector, which the median of short rounds would hide. */
+    /**
+     * The duration of the constant-rate load. It is long enough to include GC pauses, which the median of short rounds
+     * would hide.
+     */
     private static final double STEADY_SECONDS = 25;
 
     private static final double STEADY_PER_SECOND = 200;
@@ -26,7 +29,7 @@ final class NodeBench {
         this.plan = plan;
     }
 
-    /** Measures the rate of pushes with each profile, and that of a Pushgateway with and without its consistency check. */
+    /** Measures the push rate of each setup, and of a Pushgateway with and without its consistency check. */
     Table rates(List<Setup> setups) throws Exception {
         try (SideBySide nodes = new SideBySide();
                 TestRun run = new TestRun(Path.of("bench/one"))) {
@@ -47,7 +50,8 @@ final class NodeBench {
                             plan.saturate(each.getValue(), Pair.ROUND_SECONDS).perSecond());
                 }
             }
-            // Its pushes take seconds, so it gets one long round. Their time grows with the stored groups.
+            // With the consistency check, a push takes seconds, so there is one long round. Latency grows with the
+            // number of stored groups.
             Subject checked = PushgatewaySubject.startWithDefaults(run);
             new PushLoad(checked, plan.groups(1_000)).fill(Plan.CLIENTS);
             table.add(RATE, CHECKED, plan.saturate(checked, CHECKED_SECONDS).perSecond());

@@ -15,7 +15,9 @@ record OldRunsBench(Plan plan, List<Setup> setups) {
     private static final int RUNS = 100;
     private static final int REQUESTS = 20;
 
-    /** Longer than one measurement, so that the latest run stays on time. */
+    /**
+     * The expected interval between runs. It is longer than one measurement, so that the jobs do not become overdue.
+     */
     private static final int INTERVAL_SECONDS = 30;
 
     private enum Shape {

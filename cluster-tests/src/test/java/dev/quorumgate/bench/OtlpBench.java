@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Compares exports of ten points with pushes of ten samples, and follows the memory of a node while each export comes from a new process. */
+/**
+ * Compares OTLP exports of ten data points with pushes of ten samples. Also tracks a node's memory while every export
+ * comes from a new process.
+ */
 final class OtlpBench {
     private static final double FLOOD_SECONDS = 40;
     private static final int FLOOD_ROUNDS = 6;
@@ -26,7 +29,10 @@ final class OtlpBench {
     private static final int JOBS = 10;
     private static final double MIB = 1 << 20;
 
-    /** The heap of a node with 512 MiB. In a large heap, G1 takes more memory to collect less often, which would hide a leak. */
+    /**
+     * The heap size of a node with a 512 MiB memory limit. With a large heap, G1 uses more memory to collect less
+     * often, which would hide a leak.
+     */
     private static final Setup SMALL_HEAP =
             new Setup("small heap", Setup.DEFAULT.home(), List.of("env", "QUORUMGATE_JAVA_OPTS=-Xmx205m"));
 
@@ -34,7 +40,7 @@ final class OtlpBench {
 
     private OtlpBench() {}
 
-    /** The same server with exports in place of pushes. */
+    /** Sends OTLP exports instead of pushes to a running server. */
     private record Exporters(Subject server, AggregationTemporality temporality, boolean areNew)
             implements Subject.WithOtherRequests {
         private static final long LONG_AGO = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());

@@ -2,7 +2,7 @@ package dev.quorumgate.bench;
 
 import java.io.IOException;
 
-/** The page that people open, fetched from the nodes in turn. Owned by one thread. */
+/** Fetches the web UI's home page from the nodes in round-robin order. Not thread-safe. */
 final class PageLoad {
     private static final byte[] PAGE = RawHttp.get("/", "Accept: text/html");
 
@@ -13,7 +13,7 @@ final class PageLoad {
         this.subject = subject;
     }
 
-    /** One of them, as a browser has it that was not there before. */
+    /** Fetches the home page over a new connection, like a browser on its first visit. */
     RawHttp.Response open() throws IOException {
         try (RawHttp http = subject.connect(turn++)) {
             RawHttp.Response response = http.send(PAGE);

@@ -3,14 +3,17 @@ package dev.quorumgate.bench;
 import java.io.IOException;
 import java.util.List;
 
-/** Two subjects that are measured in turn, so that other work on the machine affects both. */
+/** Two servers that are measured in alternating rounds, so that background load on the machine affects both. */
 record Pair(Plan plan, Table table, Subject ours, Subject reference) {
     static final double ROUND_SECONDS = 1.5;
 
-    /** The speed of a shared machine varies within seconds, so there are many short rounds. */
+    /**
+     * Multiplies the planned number of rounds. The speed of a shared machine varies within seconds, so many short
+     * rounds are needed.
+     */
     static final int ROUNDS_FACTOR = 3;
 
-    /** After a load, a node still compiles, and writes its store. */
+    /** The wait before an idle measurement. After a load, a node is still JIT-compiling and writing its store. */
     private static final double SETTLE_SECONDS = 10;
 
     private static final double IDLE_SECONDS = 15;
@@ -23,7 +26,7 @@ record Pair(Plan plan, Table table, Subject ours, Subject reference) {
         table.add(row, table.columns().get(both().indexOf(subject)), value);
     }
 
-    /** Measures the rate and the processor time of pushes. */
+    /** Measures the push rate and the CPU time per push of both servers. */
     void pushes(String condition) throws IOException, InterruptedException {
         for (int round = 0; round < ROUNDS_FACTOR * plan.rounds(); round++) {
             for (Subject subject : both()) {
@@ -34,7 +37,6 @@ record Pair(Plan plan, Table table, Subject ours, Subject reference) {
         }
     }
 
-    /** Measures the processor time without requests. */
     void idle() throws IOException, InterruptedException {
         plan.pause(SETTLE_SECONDS);
         double seconds = plan.seconds(IDLE_SECONDS);

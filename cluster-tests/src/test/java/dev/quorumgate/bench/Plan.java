@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long the benchmarks measure.
+ * The duration and size of the benchmarks.
  *
- * @param rounds measurements of each kind, of which the median counts; the subjects take turns in each round
- * @param scale factor for all times and numbers of groups
+ * @param rounds the number of measurements whose median is reported; the servers alternate within each round
+ * @param scale the factor applied to all durations and group counts
  */
 record Plan(int rounds, double scale) {
     static final Plan FULL = new Plan(3, 1);
 
-    /** Shows that everything works. Its figures mean little. */
+    /** A short smoke test of the benchmarks. Its results are not representative. */
     static final Plan QUICK = new Plan(1, 0.1);
 
     static final int CLIENTS = 64;
@@ -29,7 +29,7 @@ record Plan(int rounds, double scale) {
         return (int) (full * scale);
     }
 
-    /** Pushes to 1,000 groups over all connections, each as fast as it is answered. */
+    /** Pushes to 1,000 groups at the maximum rate: each client sends its next push as soon as it gets a response. */
     PushLoad.Result saturate(Subject subject, double fullSeconds) throws IOException, InterruptedException {
         return new PushLoad(subject, groups(1_000)).run(CLIENTS, seconds(fullSeconds));
     }

@@ -13,12 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
-/** Pushes of ten families of one series each, with changing values, from some clients to some nodes. */
+/**
+ * A load generator that pushes from concurrent clients. Each push has ten single-series families with random values.
+ */
 final class PushLoad {
     private static final int FAMILIES = 10;
     private static final long LATENCY_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
 
-    /** Each run has other seeds, or all of them would push to the same few of many groups. */
+    /** Gives each run different random seeds. Otherwise all runs would push to the same small subset of the groups. */
     private static final AtomicLong SEEDS = new AtomicLong(1000);
 
     private final Subject subject;
@@ -32,8 +34,8 @@ final class PushLoad {
     /**
      * The result of a run in which all pushes succeeded.
      *
-     * @param latencies in microseconds
-     * @param cpuMicros processor time of all processes of the subject, for each push
+     * @param latencies the push latencies in microseconds
+     * @param cpuMicros the CPU time per push, summed over all server processes
      */
     record Result(double perSecond, Histogram latencies, double cpuMicros) {
         double p50Millis() {
@@ -45,12 +47,12 @@ final class PushLoad {
         }
     }
 
-    /** Pushes to random groups, each client as fast as it is answered. */
+    /** Pushes to random groups. Each client sends its next push as soon as it gets a response. */
     Result run(int clients, double seconds) throws IOException, InterruptedException {
         return run(clients, seconds, 0);
     }
 
-    /** Pushes to random groups at a steady rate over all clients. */
+    /** Pushes to random groups at a constant total rate, shared among the clients. */
     Result runAt(double perSecond, int clients, double seconds) throws IOException, InterruptedException {
         return run(clients, seconds, clients / perSecond);
     }
@@ -78,7 +80,7 @@ final class PushLoad {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         List<Future<?>> all = new ArrayList<>();
         Histogram latencies = new Histogram(LATENCY_MICROS_MAX, 3);
-        // Before the clock starts: 64 handshakes of TLS would take a large part of a short round.
+        // Connect before timing starts: 64 TLS handshakes would take a large part of a short round.
         List<RawHttp> connections = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
             connections.add(subject.connect(client));
@@ -102,8 +104,8 @@ final class PushLoad {
                         }
                         byte[] request = push(random.nextInt(groups), random);
                         requireSuccess(subject.connectsPerPush() ? sendOnce(number, request) : http.send(request));
-                        // At a steady rate, the time counts from when the push was due, because a stall delays all
-                        // later ones.
+                        // At a constant rate, latency is measured from the scheduled send time, because a stall delays
+                        // all later pushes.
                         own.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - next) / 1000));
 
                         next += (long) (pauseSeconds * 1e9);

@@ -8,14 +8,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** The real Pushgateway, in memory only. */
+/** A real Pushgateway to benchmark against, without persistence. */
 record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids) implements Subject {
-    /** Starts it at its fastest, without its consistency check. */
+    /** Starts a Pushgateway in its fastest configuration, with the consistency check disabled. */
     static Subject start(TestRun run) throws IOException, InterruptedException {
         return start(run, "pushgateway", "--push.disable-consistency-check");
     }
 
-    /** Starts it as most users run it. It then checks all stored metrics at each push. */
+    /** Starts a Pushgateway with the default consistency check, which validates all stored metrics on every push. */
     static Subject startWithDefaults(TestRun run) throws IOException, InterruptedException {
         return start(run, "pushgateway-defaults", "--no-push.disable-consistency-check");
     }

@@ -11,7 +11,7 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import javax.net.SocketFactory;
 
-/** Nodes with no flag that a user would not set. */
+/** A Quorumgate cluster to benchmark. Its nodes use production flags, without test-only tuning. */
 record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements Subject {
     static QuorumgateSubject start(TestRun run, int nodes, Setup setup) throws IOException, InterruptedException {
         return start(run, nodes, setup, SocketFactory.getDefault());

@@ -13,7 +13,10 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** One kept-alive connection, with as little work as can be: the load comes from the same cores as what it measures. */
+/**
+ * A minimal HTTP client for one keep-alive connection. It does as little work as possible, because the load generator
+ * shares its cores with the measured server.
+ */
 final class RawHttp implements Closeable {
     private static final int TIMEOUT_MILLIS = 120_000;
     private static final AtomicLong CONNECTIONS = new AtomicLong();
@@ -27,7 +30,8 @@ final class RawHttp implements Closeable {
         plain.setTcpNoDelay(true);
         plain.setSoTimeout(TIMEOUT_MILLIS);
         plain.connect(address, TIMEOUT_MILLIS);
-        // A batch job is a new process, with no TLS session to resume. Java looks sessions up by host name.
+        // A batch job is a new process, with no TLS session to resume. Java caches sessions by host name, so each
+        // connection uses a new name.
         socket = sockets instanceof SSLSocketFactory tls
                 ? tls.createSocket(plain, "bench-" + CONNECTIONS.incrementAndGet(), 0, true)
                 : plain;
@@ -38,10 +42,10 @@ final class RawHttp implements Closeable {
     }
 
     /**
-     * An answer.
+     * The status, size and timing of an HTTP response.
      *
-     * @param bodyBytes length of the body, which is read and thrown away
-     * @param firstByteSeconds from before the request was sent until its first line was there
+     * @param bodyBytes the length of the body, which is read and discarded
+     * @param firstByteSeconds the time from sending the request to receiving the status line
      */
     record Response(int status, long bodyBytes, double firstByteSeconds) {}
 
@@ -75,7 +79,6 @@ final class RawHttp implements Closeable {
         }
     }
 
-    /** A request without a body. */
     static byte[] get(String path, String... headers) {
         return ("GET " + path + " HTTP/1.1\r\nHost: bench\r\n" + lines(headers) + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII);

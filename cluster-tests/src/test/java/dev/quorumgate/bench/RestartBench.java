@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 
-/** Restarts three nodes one after the other, while pushes go through the shipped HAProxy. A failed push ends the run. */
+/**
+ * Measures a rolling restart of three nodes while pushes go through HAProxy with the shipped configuration. A failed
+ * push aborts the benchmark.
+ */
 final class RestartBench {
     private static final double PER_SECOND = 300;
     private static final double PIECE_SECONDS = 5;
@@ -35,7 +38,7 @@ final class RestartBench {
                 FutureTask<Double> restart = new FutureTask<>(() -> restart(cluster));
                 new Thread(restart, "restart").start();
                 long slowestMicros = 0;
-                // The last node gets a whole piece after it is ready.
+                // The load continues for a full round after the last node is ready.
                 for (boolean isLast = false; !isLast; ) {
                     isLast = restart.isDone();
                     PushLoad.Result piece = load.runAt(PER_SECOND, Plan.CLIENTS, PIECE_SECONDS);
@@ -57,7 +60,7 @@ final class RestartBench {
         return new Balancer(List.of(Subject.loopback(URI.create(gateway.url()).getPort())), List.of());
     }
 
-    /** Returns the seconds that it took. */
+    /** Restarts the nodes one at a time, and returns the elapsed seconds. */
     private static double restart(TestCluster cluster) throws Exception {
         long begun = System.nanoTime();
         for (ClusterNode node : cluster.all()) {

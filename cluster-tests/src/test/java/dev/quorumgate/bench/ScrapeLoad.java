@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Scrapes of the nodes in turn. Owned by one thread. */
+/** Scrapes the nodes in round-robin order and times the scrapes. Not thread-safe. */
 final class ScrapeLoad {
     private static final byte[] IDENTITY = RawHttp.get("/metrics");
     private static final byte[] GZIP = RawHttp.get("/metrics", "Accept-Encoding: gzip");
@@ -20,7 +20,7 @@ final class ScrapeLoad {
         this.subject = subject;
     }
 
-    /** Seconds that one took until its last byte was there. */
+    /** Scrapes without compression, and returns the seconds until the last byte arrived. */
     double identity() throws IOException {
         return once(IDENTITY);
     }
@@ -29,12 +29,11 @@ final class ScrapeLoad {
         return once(GZIP);
     }
 
-    /** The size of the latest response. */
     long bytes() {
         return bytes;
     }
 
-    /** Does {@code work} while it scrapes each second, as a Prometheus would. */
+    /** Runs {@code work} while scraping once per second in the background, as Prometheus would. */
     <T> T eachSecondDuring(Callable<T> work) throws Exception {
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         Future<?> scrapes = clock.scheduleAtFixedRate(this::onceOrFail, 0, 1, TimeUnit.SECONDS);

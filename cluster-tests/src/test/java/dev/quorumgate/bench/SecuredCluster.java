@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
-/** The cluster of the guide: three nodes behind HAProxy, with TLS on every connection, basic auth and access rules. */
+/**
+ * A cluster secured as the manual describes: three nodes behind HAProxy, with TLS on every connection, basic auth and
+ * access rules.
+ */
 record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets) implements Subject {
     private static final String WEB_CONFIG = """
             tls_server_config: {cert_file: tls.crt, key_file: tls.key}
@@ -20,7 +23,7 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
             """;
     private static final String CREDENTIALS = "Authorization: Basic YmF0Y2g6YmF0Y2g="; // batch:batch
 
-    /** Returns a directory with a node's certificate, made as in the guide. */
+    /** Creates a CA and a node certificate with {@code quorumgate tls}, and returns the certificate's directory. */
     static Path createCertificate(TestRun run) throws IOException, InterruptedException {
         Path directory = run.directory("certificates").resolve("tls");
         Cli cli = Cli.of(run, List.of());

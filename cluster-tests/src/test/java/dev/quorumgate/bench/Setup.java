@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * How the nodes of a column are started.
+ * The package and environment with which benchmarked nodes start. Each setup is one column of a result table.
  *
  * @param home the directory of an unpacked package
- * @param prefix precedes the command of each node
+ * @param prefix the arguments prepended to each node's command line
  */
 record Setup(String title, Path home, List<String> prefix) {
-    /** Where {@code scripts/bench} has unpacked the package of this checkout. */
+    /** The directory into which {@code scripts/bench} unpacks the package built from this checkout. */
     private static final Path PACKAGED = Build.root().resolve("target/bench");
 
     static final Setup DEFAULT = new Setup("burst", PACKAGED, List.of());
@@ -20,7 +20,7 @@ record Setup(String title, Path home, List<String> prefix) {
             new Setup("burst, no cache", PACKAGED, List.of("env", "QUORUMGATE_CLASS_ARCHIVE=false"));
     static final List<Setup> ALL = List.of(DEFAULT, THROUGHPUT, WITHOUT_CACHE);
 
-    /** Returns the same setup for the package of another version. */
+    /** Returns a copy of this setup that runs the baseline version's package. */
     Setup of(Path baseline) {
         return new Setup(title + ", baseline", baseline, prefix);
     }
@@ -29,7 +29,6 @@ record Setup(String title, Path home, List<String> prefix) {
         return home.resolve("bin/quorumgate");
     }
 
-    /** Returns the column heading for this number of nodes. */
     String column(int nodes) {
         return (nodes == 1 ? "1 node, " : nodes + " nodes, ") + title;
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 record ShortLoadBench(Plan plan, List<Setup> setups) {
     private static final double LOAD_SECONDS = 4;
 
-    /** From one load of a subject to its next. The other subjects have their turns in between. */
+    /** The interval between two loads on the same cluster. The other clusters are measured in between. */
     private static final double PERIOD_SECONDS = 24;
 
     private static final double IDLE_SECONDS = 60;
@@ -21,7 +21,7 @@ record ShortLoadBench(Plan plan, List<Setup> setups) {
             Map<String, Subject> subjects = clusters.start(setups, 3);
             Subject etcd = EtcdSubject.start(run, List.of());
             subjects.put("etcd", etcd);
-            plan.saturate(etcd, 2 * LOAD_SECONDS); // warms up the JVM of the load
+            plan.saturate(etcd, 2 * LOAD_SECONDS); // warms up the load generator's JVM
             Table table = new Table("etcd", subjects.keySet().toArray(String[]::new));
             double turnSeconds = PERIOD_SECONDS / subjects.size();
             for (int round = 0; round < 2 * plan.rounds() + 1; round++) {
@@ -33,7 +33,7 @@ record ShortLoadBench(Plan plan, List<Setup> setups) {
                     plan.pause(turnSeconds - LOAD_SECONDS);
                 }
             }
-            // The turns go on, so that each subject has been idle for the same time.
+            // Keep the staggered schedule, so that every cluster has been idle for the same time.
             plan.pause(IDLE_SECONDS + 2 * LOAD_SECONDS - PERIOD_SECONDS - turnSeconds);
             for (Map.Entry<String, Subject> each : subjects.entrySet()) {
                 plan.pause(turnSeconds - LOAD_SECONDS);

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Clusters that run at the same time, so that they can take turns under load. */
+/** Clusters that run at the same time, so that a benchmark can measure them in alternating rounds. */
 final class SideBySide implements AutoCloseable {
     private final List<TestRun> runs = new ArrayList<>();
 
@@ -21,7 +21,10 @@ final class SideBySide implements AutoCloseable {
         return subjects;
     }
 
-    /** Returns the directory and the processes of one more cluster. */
+    /**
+     * Creates a {@code TestRun} that owns the directory and processes of an additional cluster, and is closed with this
+     * object.
+     */
     TestRun newRun() {
         TestRun run = new TestRun(Path.of("bench/side-" + runs.size()));
         runs.add(run);

@@ -21,7 +21,7 @@ interface Subject {
 
     List<Long> pids();
 
-    /** Opens a connection to one of the processes, which take turns by the number. */
+    /** Opens a connection to a server process, chosen round-robin by the given index. */
     default RawHttp connect(int number) throws IOException {
         return new RawHttp(addresses().get(number % addresses().size()), sockets());
     }
@@ -30,17 +30,17 @@ interface Subject {
         return SocketFactory.getDefault();
     }
 
-    /** Whether each push has its own connection, as with batch jobs. */
+    /** Returns true if each push opens a new connection, as batch jobs do. */
     default boolean connectsPerPush() {
         return false;
     }
 
-    /** The request that stores a body for a group. */
+    /** Returns the raw HTTP request that stores {@code body} in the given group. */
     default byte[] push(int group, byte[] body) {
         return RawHttp.withBody("PUT", "/metrics/job/batch/instance/host-" + group, body);
     }
 
-    /** The processor time of all processes so far. */
+    /** Returns the CPU time used so far, summed over all server processes. */
     default double cpuSeconds() throws IOException {
         double sum = 0;
         for (long pid : pids()) {
@@ -49,7 +49,7 @@ interface Subject {
         return sum;
     }
 
-    /** Waits until all processes answer a path with 200. */
+    /** Waits until every server process returns 200 for {@code path}. */
     default void awaitReady(String path) {
         for (int i = 0; i < addresses().size(); i++) {
             int number = i;
@@ -63,7 +63,7 @@ interface Subject {
         }
     }
 
-    /** The processes of another subject, which get other requests. */
+    /** A decorator that sends different requests to the server processes of another {@code Subject}. */
     interface WithOtherRequests extends Subject {
         Subject server();
 
@@ -82,7 +82,7 @@ interface Subject {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
-    /** Returns TLS sockets that trust the CA in this file. */
+    /** Returns a TLS socket factory that trusts the CA certificate in the given file. */
     static SocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);

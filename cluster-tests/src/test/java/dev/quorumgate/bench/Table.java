@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Measurements by row and column, shown as medians and as ratios to one column, in Markdown. */
+/**
+ * A table of benchmark results, rendered as Markdown. Each cell shows the median of its measurements and the ratio to a
+ * reference column.
+ */
 final class Table {
     private final String reference;
     private final List<String> columns;
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
 
-    /** @param reference the column that the others are divided by */
+    /** Creates an empty table whose ratios are relative to the {@code reference} column. */
     Table(String reference, String... columns) {
         this.reference = reference;
         this.columns = Arrays.asList(columns);
@@ -23,7 +26,7 @@ final class Table {
         return columns;
     }
 
-    /** Adds a measurement, and shows it as progress. */
+    /** Adds a measurement to a cell, and prints it to standard error to show progress. */
     void add(String row, String column, double value) {
         System.err.println("bench: " + column + ": " + row + ": " + number(value));
         rows.computeIfAbsent(row, name -> new LinkedHashMap<>())
@@ -31,14 +34,16 @@ final class Table {
                 .add(value);
     }
 
-    /** Adds to the only value of a cell. A median would hide a single failure. */
+    /**
+     * Adds {@code value} to a cell that holds a sum. Failures are summed, because a median would hide a single failure.
+     */
     void addToSum(String row, String column, double value) {
         double sum = median(row, column) + value;
         rows.getOrDefault(row, new LinkedHashMap<>()).remove(column);
         add(row, column, sum);
     }
 
-    /** The median of the measurements; 0 if there are none. */
+    /** Returns the median of a cell's measurements, or 0 if the cell is empty. */
     double median(String row, String column) {
         List<Double> values = values(row, column).stream().sorted().toList();
         if (values.isEmpty()) {
@@ -65,7 +70,7 @@ final class Table {
         return text.toString();
     }
 
-    /** Median, and in parentheses how many times the reference's it is. */
+    /** Formats a cell as its median, followed in parentheses by the ratio to the reference column. */
     private String cell(String row, String column) {
         if (values(row, column).isEmpty()) {
             return "–";
@@ -77,7 +82,7 @@ final class Table {
                 : number(value) + " (×" + number(value / other) + ")";
     }
 
-    /** Three digits, or all of a large number. */
+    /** Formats a number with three digits of precision, or without decimals if it is at least 100. */
     static String number(double value) {
         int decimals = value >= 100 || value == 0 ? 0 : value >= 10 ? 1 : value >= 1 ? 2 : 3;
         return String.format(Locale.ROOT, "%,." + decimals + "f", value);

@@ -1,5 +1,6 @@
 /**
- * Real nodes under faults, judged from outside. How to run one test and read its logs: {@code cluster-tests/DESIGN.md}.
+ * Black-box tests of real node processes under injected faults. {@code cluster-tests/DESIGN.md} explains how to run a
+ * test and read its logs.
  */
 @NullMarked
 package dev.quorumgate.clustertests;

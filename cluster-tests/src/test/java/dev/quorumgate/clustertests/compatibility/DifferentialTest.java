@@ -29,12 +29,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: clients cannot distinguish Quorumgate from a Pushgateway 1.11, except for the differences in the manual; and
- * each of these still exists.
+ * Goal: clients cannot distinguish Quorumgate from Pushgateway 1.11 except for the documented differences, and each
+ * documented difference still exists.
  *
- * <p>Method: the same requests, one after the other, to the real Pushgateway and to a node. Each response, and the scrape
- * after it, must be equal except for times, the order of groups, and additional explanations. The requests are random with a
- * fixed seed; {@code scripts/differential} continues with others.
+ * <p>Method: send the same request sequence to a real Pushgateway and to a node. Each response and the following scrape
+ * must be equal, except for timestamps, group order and additional explanations. The random sequences use a fixed seed;
+ * {@code scripts/differential} tries other seeds.
  */
 class DifferentialTest {
     private static final long SEED = 1;
@@ -108,7 +108,7 @@ class DifferentialTest {
                 .allSatisfy(each -> assertThat(rows).as(each.name()).anyMatch(row -> row.startsWith(each.row())));
     }
 
-    /** The first column. */
+    /** Returns the first cell of each table row in {@code docs/differences.md}. */
     private static List<String> rowsOfTheManual() throws IOException {
         String page = Files.readString(Build.root().resolve("docs/differences.md"));
         return page.lines()

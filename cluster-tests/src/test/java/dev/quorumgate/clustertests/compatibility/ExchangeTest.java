@@ -32,9 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: an operator exchanges only the program, and loses nothing.
+ * Goal: an operator who replaces only the Pushgateway binary with Quorumgate loses no data.
  *
- * <p>Method: real Pushgateways write their files, and nodes start with the same flags.
+ * <p>Method: real Pushgateways write persistence files, and nodes start with the same flags.
  */
 @ClusterTest
 class ExchangeTest {
@@ -100,7 +100,7 @@ class ExchangeTest {
         Gateway gateway = cluster.node("n3").gateway();
         assertThat(samples(gateway)).containsExactly(sample("both", 3), sample("one", 4), sample("two", 2));
 
-        // A new member with an old file, as after a lost disk, brings nothing back.
+        // A new member with an old persistence file, as after a disk loss, must not restore deleted groups.
         gateway.delete("/job/two");
         ClusterNode joining = cluster.join("n4", "--persistence.file=" + volume.resolve("n2"));
         joining.start();
@@ -142,7 +142,7 @@ class ExchangeTest {
         assertThat(samples(gateway)).contains(sample("a", 1));
     }
 
-    /** Lets a Pushgateway write a file with these paths and bodies. */
+    /** Runs a Pushgateway to write a persistence file. {@code pushes} alternates between paths and bodies. */
     private static void write(TestRun run, Path file, String... pushes) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         NodeProcess process = pushgateway(run, ClientTools.peer("pushgateway"), file, address);
@@ -161,7 +161,7 @@ class ExchangeTest {
         return process;
     }
 
-    /** A node without {@code --storage.path}, in a working directory of its own. */
+    /** Creates a node without {@code --storage.path}, in a separate working directory. */
     private static NodeProcess node(TestRun run, String name, Path file, NodeAddress address) {
         List<String> command = new ArrayList<>(List.of("env", "--chdir=" + run.directory(name)));
         command.addAll(Program.QUORUMGATE.command(run.temporary(name)));
@@ -173,7 +173,10 @@ class ExchangeTest {
         return run.process(name, command);
     }
 
-    /** Prometheus does not ask whether a node is ready, so the very first scrape must be complete. */
+    /**
+     * Returns true if a scrape succeeds, and then asserts that it has all groups. Prometheus does not check readiness,
+     * so even the first scrape must be complete.
+     */
     private static boolean answers(Gateway gateway) throws InterruptedException {
         try {
             Response scrape = gateway.scrapePushed();

@@ -24,20 +24,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: in whatever format Prometheus scrapes, it stores the same series with the same values.
+ * Goal: Prometheus stores the same series and values in every scrape format.
  *
- * <p>Method: one store with all that the formats write differently; a real Prometheus for each format; all that it has stored,
- * by its API. Strict readers of others, promtool and that of the Python client, look at the texts.
+ * <p>Method: push metrics that the formats encode differently, scrape them with one real Prometheus per format, and
+ * compare the stored series through its API. Two strict third-party parsers, promtool and the Python client, also
+ * validate the text formats.
  */
 @ClusterTest
 class FormatsTest {
-    /** The response is in text 0.0.4. A client that asks for that version itself gets only legacy names. */
+    /**
+     * The scrape protocol that yields text with UTF-8 names. The node responds in text format 0.0.4, but a client that
+     * requests 0.0.4 explicitly gets only legacy names.
+     */
     private static final String TEXT = "PrometheusText1.0.0";
 
     private static final String OPENMETRICS = "OpenMetricsText1.0.0";
     private static final String PROTOBUF = "PrometheusProto";
 
-    /** Names that look like parts of something else, numbers that formats lay out differently, types with and without suffix. */
+    /**
+     * A push body with edge cases: names that look like components of other metric types, numbers that the formats
+     * write differently, and types with and without their suffix.
+     */
     private static final String TRICKY = """
             # HELP a_total Quotes " and \\\\ and \\n.
             # TYPE a_total counter
@@ -71,7 +78,7 @@ class FormatsTest {
             j_seconds NaN
             """;
 
-    /** As the Python client pushes a counter and a histogram in text. */
+    /** A counter and a histogram as the Python client pushes them in the text format. */
     private static final String PYTHON = """
             # TYPE k_total counter
             k_total 1
@@ -115,7 +122,7 @@ class FormatsTest {
                         .get("/metrics", "application/openmetrics-text")
                         .header("Content-Type"))
                 .startsWith("application/openmetrics-text; version=1.0.0");
-        // Prometheus 3.5 asks for protobuf without UTF-8 names; that is compared below.
+        // Prometheus 3.5 requests protobuf without UTF-8 names, so the next test compares protobuf.
         assertThat(stored(run, node, OPENMETRICS)).isEqualTo(text);
     }
 
@@ -145,7 +152,7 @@ class FormatsTest {
                 golden(escaping + ".txt"));
         Shell.Result read = ClientTools.readOpenMetrics(golden(escaping + ".openmetrics"));
 
-        // Status 3 is for what it thinks of names, 1 for what it cannot read.
+        // promtool exits with 3 for naming warnings, and with 1 for parse errors.
         assertThat(linted.exitCode()).as(linted.output()).isEqualTo(3);
         assertThat(linted.output()).doesNotContain("error");
         assertThat(read.exitCode()).as(read.output()).isZero();
@@ -170,7 +177,7 @@ class FormatsTest {
         assertThat(read.exitCode()).as(read.output()).isZero();
     }
 
-    /** What the tests of the node hold its answers against. */
+    /** Reads a golden file that the node's unit tests compare scrape responses with. */
     private static String golden(String file) throws IOException {
         return Files.readString(Build.root()
                 .resolve("node/src/test/resources/dev/quorumgate/gateway/scrape/golden")
@@ -185,7 +192,9 @@ class FormatsTest {
         }
     }
 
-    /** The series in a Prometheus that scraped the pushes in one format. */
+    /**
+     * Starts a Prometheus that scrapes the node with the given protocol, and returns the pushed series that it stores.
+     */
     private static Set<String> stored(TestRun run, ClusterNode node, String protocol) throws Exception {
         Prometheus prometheus = Prometheus.startFor(run, node.address().http(), protocol);
         prometheus.awaitGoodScrapes();

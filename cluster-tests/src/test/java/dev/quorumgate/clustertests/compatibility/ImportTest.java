@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: an import copies everything from a Pushgateway, and reports what it cannot copy.
+ * Goal: an import copies everything from a Pushgateway, and reports the data that it cannot copy.
  *
- * <p>Method: pushes of every kind to the real Pushgateway 1.11, an import, and a comparison of both scrapes line by line.
+ * <p>Method: push every metric type to a real Pushgateway 1.11, import, and compare both scrapes line by line.
  */
 @ClusterTest
 public class ImportTest {
@@ -122,7 +122,7 @@ public class ImportTest {
         cluster.awaitEqualStates();
     }
 
-    /** With its check off, a Pushgateway takes what it cannot expose: every scrape of it fails. */
+    /** With its consistency check disabled, a Pushgateway accepts conflicting metrics, and then fails every scrape. */
     @Tag("long")
     @Test
     void importsFromAPushgatewayWhoseScrapesFail(TestRun run) throws Exception {
@@ -151,7 +151,7 @@ public class ImportTest {
     void importsWithAPasswordAndAPrivateCertificate(TestRun run) throws Exception {
         Path directory = run.directory("web");
         Certificates certificates = Certificates.make(directory, "pushgateway=127.0.0.1");
-        // With the password "secret".
+        // The hash is for the password "secret".
         Files.writeString(directory.resolve("web.yml"), """
                 tls_server_config: {cert_file: %s, key_file: %s}
                 basic_auth_users: {someone: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}

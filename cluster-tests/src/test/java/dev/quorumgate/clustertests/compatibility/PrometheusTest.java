@@ -35,11 +35,11 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: a Prometheus that is configured for a Pushgateway can scrape a different node each time, and its series have neither
- * gaps nor resets.
+ * Goal: a Prometheus that is configured for a Pushgateway can scrape a different node each time, and its series have
+ * neither gaps nor resets.
  *
- * <p>Method: a real Prometheus 3 scrapes an address that leads to one node after the other, while counters rise and the
- * scraped node is killed. Its series are compared with the pushes acknowledged at the time.
+ * <p>Method: a real Prometheus 3 scrapes through a load balancer that switches between nodes, while a counter increases
+ * and the scraped node is killed. Each sample is compared with the pushes acknowledged by then.
  */
 @ClusterTest
 class PrometheusTest {
@@ -48,10 +48,12 @@ class PrometheusTest {
     private static final String ALL = "";
     private static final int SCRAPES_EACH_PHASE = 3;
 
-    /** A killed node may take one scrape with it; while the next leader is elected another one may last too long. */
+    /** Killing a node may fail the scrape in flight, and a second scrape may time out during the leader election. */
     private static final int SCRAPES_LOST_PER_KILL = 2;
 
-    /** Prometheus files a scrape under the planned time when it began up to this much later, to save space. */
+    /**
+     * To save space, Prometheus stores a scrape under its scheduled time if the scrape started at most this much later.
+     */
     private static final long TIMESTAMP_TOLERANCE_MILLIS = 2;
 
     private static final String ALL_TYPES = """
@@ -159,7 +161,7 @@ class PrometheusTest {
         assertThat(prometheus.value("histogram_sum(work_seconds)")).isEqualTo(9.5);
         assertThat(prometheus.query("work_seconds").get(0).labels())
                 .isEqualTo(Map.of("__name__", "work_seconds", "job", "native"));
-        // The node's own series stand beside them, and tell by their instance whose they are.
+        // The node's own metrics are stored too, with the labels of the scrape target.
         assertThat(prometheus.query("quorumgate_raft_term").get(0).labels()).containsEntry("job", "gateway");
         for (String name : List.of(
                 "pushgateway_http_push_duration_seconds_count",
@@ -223,7 +225,7 @@ class PrometheusTest {
         return body.toByteArray();
     }
 
-    /** One client that pushes a rising counter, one push after the other, and knows when each was acknowledged. */
+    /** A client that sequentially pushes an increasing counter, and records when each push was acknowledged. */
     private static final class CounterPushes {
         private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
         private volatile List<ClusterNode> targets;
@@ -234,7 +236,7 @@ class PrometheusTest {
             this.targets = targets;
         }
 
-        /** Returns when the first push is acknowledged. */
+        /** Starts pushing, and waits until the first push is acknowledged. */
         static CounterPushes start(TestRun run, List<ClusterNode> targets) {
             CounterPushes pushes = new CounterPushes(targets);
             pushes.thread.start();
@@ -243,7 +245,7 @@ class PrometheusTest {
             return pushes;
         }
 
-        /** Returns when no push is under way to any other node. */
+        /** Directs pushes to the given nodes, and waits until no push to any other node is in flight. */
         void sendTo(List<ClusterNode> nodes) {
             targets = nodes;
             long begun = acknowledged();
@@ -259,7 +261,10 @@ class PrometheusTest {
             return acknowledged.isEmpty() ? 0 : acknowledged.lastEntry().getValue();
         }
 
-        /** What a scrape that begins at that time must show. */
+        /**
+         * Returns the last value acknowledged before {@code millis}, which is the minimum for a scrape that starts at
+         * that time.
+         */
         synchronized long acknowledgedBefore(long millis) {
             Map.Entry<Long, Long> last = acknowledged.lowerEntry(millis);
             return last == null ? 0 : last.getValue();
@@ -273,7 +278,7 @@ class PrometheusTest {
                     String body = "# HELP " + COUNTER + " Work done.\n# TYPE " + COUNTER + " counter\n" + COUNTER + " "
                             + value + "\n";
                     Response response = node.gateway().push("/job/batch", body);
-                    // Nothing more is acknowledged after a failure, and the waiting of the test ends in one.
+                    // A failure stops this thread, so the test times out waiting for acknowledgements.
                     assertThat(response.status()).as(response.toString()).isEqualTo(200);
                     synchronized (this) {
                         acknowledged.put(System.currentTimeMillis(), value);

@@ -8,7 +8,7 @@ import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A scrape as a Prometheus that likes protobuf would do it. */
+/** Scrapes a URL in the protobuf format, like a Prometheus that prefers protobuf. */
 final class ProtobufScrape {
     private ProtobufScrape() {}
 

@@ -18,14 +18,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Fills a Pushgateway, and reads the pushed metrics of any gateway in a form that can be compared. */
+/**
+ * Pushes test data to a Pushgateway, and reads the pushed metrics of a Pushgateway or a node in a normalized form for
+ * comparison.
+ */
 final class PushgatewayContent {
     static final String PROTOBUF =
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited";
     static final String UTF_8_TEXT = "text/plain;version=1.0.0;escaping=allow-utf-8";
     static final String UTF_8_NAMES = "--push.enable-utf8-names";
 
-    /** Lines of a scrape that are of the gateway itself. */
+    /** Matches the scrape lines of metrics that the gateway itself generates. */
     private static final Pattern OWN = Pattern.compile(
             "(# (HELP|TYPE) )?(go|process|promhttp|pushgateway|push_time_seconds|push_failure_time_seconds)[_{ ].*"
                     + "|(# (HELP|TYPE) )?push_(failure_)?time_seconds.*");
@@ -61,7 +64,10 @@ final class PushgatewayContent {
 
     private PushgatewayContent() {}
 
-    /** Makes six groups with every type of metric. One has only a failure, and one has a failure after its push. */
+    /**
+     * Creates six groups that cover every metric type. One group has only a failed push, and another has a failed push
+     * after a successful push.
+     */
     static void pushEveryKind(Gateway pushgateway) throws Exception {
         requireOk(pushgateway.pushAdd("/job/numbers/instance/here", NUMBERS));
         requireOk(pushgateway.pushAdd("/job/numbers/zone@base64/=", NUMBERS));
@@ -76,7 +82,7 @@ final class PushgatewayContent {
         try {
             assertThat(pushgateway.pushAdd(group, "m 1 1234\n").status()).isEqualTo(400);
         } catch (IOException e) {
-            // Debian's 1.11.0 records the failure, and then panics in its log call instead of answering.
+            // Debian's 1.11.0 records the failure, and then panics in its log call instead of responding.
         }
     }
 
@@ -98,7 +104,7 @@ final class PushgatewayContent {
         assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
 
-    /** All lines of pushed families, in some order. */
+    /** Returns the sorted lines of a scrape, without the metrics that the gateway itself generates. */
     static List<String> pushed(Response scrape) {
         requireOk(scrape);
         return scrape.text()
@@ -115,7 +121,7 @@ final class PushgatewayContent {
                 .toList();
     }
 
-    /** Everything that protobuf contains about pushed series. */
+    /** Scrapes in the protobuf format, and returns each pushed series as a string with all its fields. */
     static List<String> families(Gateway gateway) throws Exception {
         return ProtobufScrape.of(gateway.url() + "/metrics").stream()
                 .flatMap(family -> family.getMetricList().stream()

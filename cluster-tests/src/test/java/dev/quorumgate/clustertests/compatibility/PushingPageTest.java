@@ -26,11 +26,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** Goal: the examples of {@code docs/pushing.md} work. Method: each runs with its real library, and only its address is replaced. */
+/**
+ * Goal: the examples in {@code docs/pushing.md} work.
+ *
+ * <p>Method: run each example with its real client library, replacing only the address.
+ */
 @ClusterTest
 @Tag("long")
 class PushingPageTest {
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static Gateway node;
 
     @BeforeAll

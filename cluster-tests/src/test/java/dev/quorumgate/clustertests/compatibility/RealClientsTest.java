@@ -25,23 +25,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the clients that people have work unchanged, with any node.
+ * Goal: common Pushgateway clients work unchanged with any node.
  *
- * <p>Method: each pushes to one node as its users do; the scrape of another node is compared. The programs are in {@code
- * src/test/clients}. {@link SecuredClientsTest} has them with TLS and passwords.
+ * <p>Method: each client pushes to one node in its typical way, and the test checks the scrape of another node. The
+ * client programs are in {@code src/test/clients}. {@link SecuredClientsTest} runs them with TLS and basic auth.
  */
 @ClusterTest
 class RealClientsTest {
-    /** What must not be taken for a part of a path. */
+    /** A label value with special characters that must not be interpreted as URL path syntax. */
     private static final String CITY = "Zürich,100%😀";
 
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static ClientAccess pushed;
 
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static Gateway scraped;
 
-    /** What the exporter of client_java calls its formats. */
+    /** The push formats of the client_java exporter, named as in that library. */
     private enum JavaFormat {
         PROMETHEUS_PROTOBUF("java-protobuf"),
         PROMETHEUS_TEXT("java-text");
@@ -145,7 +145,7 @@ class RealClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"python, host+1", "python-new, host 1"}) // only newer ones know that a plus is no blank in a path
+    @CsvSource({"python, host+1", "python-new, host 1"}) // older versions encode a space in the path as a plus
     void servesThePythonClient(String version, String instance) throws Exception {
         String labels = "city=\"" + CITY + "\",instance=\"" + instance + "\",job=\"python\"";
         String rest = ",none=\"\",path=\"/var/tmp\"";
@@ -301,7 +301,6 @@ class RealClientsTest {
         return scrape.text().split("\n", -1);
     }
 
-    /** The samples of one job. */
     private static Map<String, Double> samplesOf(String job) throws Exception {
         return Exposition.parse(String.join("\n", pushedLines())).samples().entrySet().stream()
                 .filter(sample -> sample.getKey().contains("job=\"" + job + "\""))

@@ -31,10 +31,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: clients of {@code /api/v1} cannot distinguish Quorumgate from a Pushgateway 1.11.
+ * Goal: clients of {@code /api/v1} cannot distinguish Quorumgate from Pushgateway 1.11.
  *
- * <p>Method: the same pushes, of every type of metric, to the real Pushgateway and to a node. The responses must be equal
- * byte by byte, except for times. There is one group at a time, because the Pushgateway returns groups in random order.
+ * <p>Method: push every metric type to a real Pushgateway and to a node. The responses must be byte-identical, except
+ * for timestamps. Each test uses one group, because the Pushgateway returns groups in random order.
  */
 @ClusterTest
 class SameApiAsPushgatewayTest {
@@ -208,7 +208,7 @@ class SameApiAsPushgatewayTest {
         JsonElement response =
                 JsonParser.parseString(quorumgate.get("/api/v1/status").text());
 
-        // Debian's build has a flag for the place of the web page.
+        // Debian's build has an extra flag for the location of the web UI assets.
         wanted.getAsJsonObject()
                 .getAsJsonObject("data")
                 .getAsJsonObject("flags")
@@ -228,7 +228,10 @@ class SameApiAsPushgatewayTest {
         return TIME.matcher(gateway.get("/api/v1/metrics").text()).replaceAll("$1$2TIME");
     }
 
-    /** All but the length, the date, data, and hints, which are further lines. */
+    /**
+     * Returns a response's status, headers and start of the body. Omits the length, the date, JSON data and hints,
+     * which follow the first line.
+     */
     private static String essence(Response response) {
         TreeMap<String, List<String>> headers = new TreeMap<>(response.headers().map());
         headers.keySet().removeAll(List.of("content-length", "transfer-encoding", "date"));
@@ -238,7 +241,7 @@ class SameApiAsPushgatewayTest {
         return response.status() + " " + headers + " " + text;
     }
 
-    /** The keys of all objects, with their places. */
+    /** Returns the nested keys of a JSON document, without the values. */
     private static String keys(JsonElement element) {
         if (element instanceof JsonArray array) {
             return array.asList().stream()

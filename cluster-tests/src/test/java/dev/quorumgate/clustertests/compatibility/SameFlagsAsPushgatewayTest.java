@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Goal: a working Pushgateway command line starts a node that serves the same paths.
  *
- * <p>Method: start both programs with the same flags, push, and scrape. Rows combine flags to save starts.
+ * <p>Method: start both programs with the same flags, push, and scrape. Each test case combines several flags, so that
+ * fewer processes start.
  */
 @ClusterTest
 @Tag("long")

@@ -47,7 +47,10 @@ class SameSeriesAsPushgatewayTest {
             plain{le="1"} 7
             """;
 
-    /** The Python client pushes such series beside its counters, and no OpenMetrics can have them. */
+    /**
+     * A counter with a {@code _created} gauge, as the Python client pushes it. OpenMetrics cannot represent this pair
+     * of families.
+     */
     private static final String CREATED = """
             # TYPE done_total counter
             done_total 1
@@ -84,7 +87,10 @@ class SameSeriesAsPushgatewayTest {
         assertSame(ofPushgateway, ofQuorumgate, "late");
     }
 
-    /** @param latest a series of the latest push */
+    /**
+     * Waits until both Prometheus servers have stored the given metric from the latest push, and asserts that they hold
+     * the same series.
+     */
     private static void assertSame(Prometheus ofPushgateway, Prometheus ofQuorumgate, String latest) {
         for (Prometheus each : List.of(ofPushgateway, ofQuorumgate)) {
             Waiting.until(latest + " is stored", () -> !each.query(latest).isEmpty());

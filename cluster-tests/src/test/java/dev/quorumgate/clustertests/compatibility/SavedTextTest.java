@@ -27,10 +27,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: a push that shells, editors or Windows have saved is stored as its clean form, and one that cannot be understood is refused with the
- * real cause; in whatever way it comes.
+ * Goal: a push body with the encodings, line endings and whitespace that shells, editors or Windows produce is
+ * normalized. An unparsable body is rejected with its root cause. Both hold for every way of pushing.
  *
- * <p>Method: each body goes to a node by itself, compressed, in a request for several groups, and by the command line. The scrape is compared
+ * <p>Method: send each body as plain text, gzipped, in a multi-group request, and through the CLI. Compare the scrapes
  * byte for byte.
  */
 @ClusterTest
@@ -50,13 +50,13 @@ class SavedTextTest {
             backup_seconds_count 1
             """;
 
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static TestCluster cluster;
 
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static Gateway gateway;
 
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static Path file;
 
     @BeforeAll
@@ -104,7 +104,10 @@ class SavedTextTest {
         assertStoresTheCleanForm(body, List.of(COMMAND_LINE));
     }
 
-    /** Each command starts a JVM, so the other cases are long tests. */
+    /**
+     * Checks only two bodies through the CLI. Each command starts a JVM, so the remaining CLI cases are tagged
+     * {@code long}.
+     */
     @Test
     void theCommandLinePassesOnTheBodyAndTheCause() throws Exception {
         byte[] ofPowerShell = in(StandardCharsets.UTF_16LE, "\uFEFF" + CLEAN.replace("\n", "\r\n"));
@@ -155,7 +158,7 @@ class SavedTextTest {
         assertThat(push(COMMAND_LINE, bytes(body))).contains("error", cause);
     }
 
-    /** What the node says, or the program that has asked it. */
+    /** Pushes a body over the given transport, and returns the node's response or the client's output. */
     private static String push(String way, byte[] body) throws Exception {
         Files.write(file, body);
         return switch (way) {
@@ -183,7 +186,6 @@ class SavedTextTest {
         };
     }
 
-    /** The scrape, without the times of pushes. */
     private static String shown() throws Exception {
         return gateway.scrapePushed()
                 .text()

@@ -19,20 +19,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Goal: common client libraries can push to a node with TLS and passwords, and report a wrong password. */
+/** Goal: common client libraries can push to a node with TLS and basic auth, and report a wrong password. */
 @ClusterTest
 class SecuredClientsTest {
-    /** With the password "secret" for alice. */
+    /** A web configuration with TLS and the user alice, whose password is "secret". */
     private static final String WEB_CONFIG = """
             tls_server_config: {cert_file: node.crt, key_file: node.key}
             basic_auth_users:
               alice: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
             """;
 
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static ClientAccess alice;
 
-    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    @SuppressWarnings("NullAway.Init") // set in @BeforeAll
     private static ClientAccess mallory;
 
     private enum Client {
@@ -83,7 +83,7 @@ class SecuredClientsTest {
 
         private final String series;
 
-        /** @param series how a line of the scrape begins that is there once this client has pushed */
+        /** Creates a client whose successful push adds a scrape line with the given prefix. */
         Client(String series) {
             this.series = series;
         }

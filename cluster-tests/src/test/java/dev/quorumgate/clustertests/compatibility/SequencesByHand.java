@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
-/** Sequences of requests in which a gateway and the Pushgateway must be the same: what people rely on, without luck. */
+/**
+ * Fixed request sequences for which Quorumgate must behave like the Pushgateway. They cover behaviour that users rely
+ * on, which random sequences would reach only by chance.
+ */
 final class SequencesByHand {
     private SequencesByHand() {}
 
-    /** Each with a name. */
+    /** Returns the name and the requests of each sequence, as test arguments. */
     static Stream<Arguments> all() {
         return Stream.of(
                 Arguments.of("grouping keys", groupingKeys()),

@@ -26,14 +26,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a node with {@code --web.config.file} serves only authorized clients, with the usual configuration of curl and
- * Prometheus for a protected Pushgateway. Its certificate can be replaced while it runs.
+ * Goal: a node with {@code --web.config.file} serves only authorized clients, with curl and Prometheus configured as
+ * for a secured Pushgateway. The node's certificate can be replaced without a restart.
  *
- * <p>Method: a real node with TLS, passwords and client certificates; curl pushes, and a real Prometheus scrapes.
+ * <p>Method: start a real node with TLS, basic auth and client certificates. curl pushes, and a real Prometheus
+ * scrapes.
  */
 @ClusterTest
 class WebConfigTest {
-    /** Of "secret". */
+    /** A web configuration with mutual TLS and the user alice, whose password is "secret". */
     private static final String WEB_CONFIG = """
             tls_server_config:
               cert_file: tls.crt
@@ -161,7 +162,7 @@ class WebConfigTest {
         }
     }
 
-    /** The answer, and its status. */
+    /** Runs curl with the client certificate, and returns the response body, a space and the status code. */
     private static String curl(Path directory, NodeAddress address, String path, String... options)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(

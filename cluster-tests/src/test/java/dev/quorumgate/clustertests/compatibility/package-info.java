@@ -1,4 +1,4 @@
-/** What users of a Pushgateway rely on, shown with real clients, a real Prometheus and a real Pushgateway. */
+/** Pushgateway compatibility tests that use real clients, a real Prometheus and a real Pushgateway. */
 @NullMarked
 package dev.quorumgate.clustertests.compatibility;
 
