@@ -31,11 +31,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code docker/haproxy.cfg} sends a request to another node when one dies over it, and only if that may come twice. It and
- * {@code docker/nginx.conf} accept the requests that a node accepts, name the client, and verify nodes that use TLS.
+ * Goal: {@code docker/haproxy.cfg} retries a request on another node if a node dies while handling it, but only if the
+ * request is idempotent. Both that file and {@code docker/nginx.conf} accept the same requests as a node, forward the
+ * client's address, and verify the certificates of nodes that use TLS.
  *
- * <p>Method: the real HAProxy before a node that dies over each request, one that answers 503, and one that works; each in its turn
- * is the first to be asked. The whole with real nodes is {@link ComposeTest}.
+ * <p>Method: a real HAProxy balances three stub nodes: one drops every request, one returns 503, and one works.
+ * Requests are repeated so that each stub is tried first. {@link ComposeTest} covers the same setup with real nodes.
  */
 @ClusterTest
 class BalancerTest {
@@ -192,7 +193,10 @@ class BalancerTest {
         assertThat(nodes.stream().flatMap(node -> node.requests().stream())).hasSize(2 * OF_EACH);
     }
 
-    /** HAProxy ends a connection that was used before without a word, so that its client may try again if it likes. */
+    /**
+     * Sends a request, and tolerates any status or a closed connection. HAProxy closes a reused connection without a
+     * response, so that the client can decide whether to retry.
+     */
     private static void sendWhateverComesOfIt(Gateway balancer, String method, String path)
             throws InterruptedException {
         try {
@@ -238,7 +242,10 @@ class BalancerTest {
         assertServesSimpleAndIdleClients(nginx(run, nodes), nodes);
     }
 
-    /** The versions that need the first setting are not in Debian 12, and the port of the second may be in use. */
+    /**
+     * Checks only the configuration text: the HAProxy versions that need {@code no option abortonclose} are not in
+     * Debian 12, and the metrics port may be in use.
+     */
     @Test
     void haProxyKeepsHalfClosedRequestsAndItsMetricsLocal() throws Exception {
         assertThat(Files.readAllLines(Build.root().resolve("docker/haproxy.cfg")))
@@ -270,7 +277,7 @@ class BalancerTest {
                 .containsOnly("127.0.0.1", "192.0.2.1, 192.0.2.2, 127.0.0.1");
     }
 
-    /** Pushes as {@code nc -N} does, and returns the response. */
+    /** Sends a push and half-closes the socket, as {@code nc -N} does. Returns the response. */
     private static String pushAndCloseHalf(URI address, String versionAndHeaders) throws IOException {
         try (Socket socket = new Socket(address.getHost(), address.getPort())) {
             socket.setSoTimeout(20_000);
@@ -281,7 +288,7 @@ class BalancerTest {
         }
     }
 
-    /** A real node, with certificates from {@code quorumgate tls}, that demands a client certificate. */
+    /** Uses a real node that has certificates from {@code quorumgate tls} and requires a client certificate. */
     @Tag("long")
     @Test
     void bothVerifyTheAuthorityAndTheNameOfANode(TestRun run) throws Exception {
@@ -366,7 +373,7 @@ class BalancerTest {
                         "--web.listen-address=" + address.http(),
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
-                        "--cluster.initial-members=" + address.member("n1"), // the balancers avoid a single node
+                        "--cluster.initial-members=" + address.member("n1"), // the balancers skip a standalone node
                         "--otlp.grpc-listen-address=" + grpc,
                         "--storage.path=" + run.directory("data"),
                         "--web.config.file=" + config));
@@ -416,14 +423,14 @@ class BalancerTest {
         Waiting.until(line, () -> balancer.metrics().get("/metrics").text().contains(line));
     }
 
-    /** As in an election, through which nodes hold requests. */
+    /** Simulates a leader election, during which no node is ready but the nodes queue requests. */
     @Test
     void fallsBackToHealthyNodesWhenNoneIsReady(TestRun run) throws Exception {
         List<StubNode> nodes = nodes(run, 200, 200, 200);
         Balancer balancer = balancer(run, nodes);
         nodes.forEach(StubNode::unready);
 
-        // Its checks take some seconds to see that; requests go through before, meanwhile and after.
+        // The health checks take a few seconds to notice. Requests must succeed before, during and after that time.
         Waiting.until("nobody is ready for HAProxy", () -> {
             assertThat(balancer.gateway().push("/job/x", "m 1\n").status()).isEqualTo(200);
             return balancer.metrics()

@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code scripts/cluster} passes flags to its nodes, as for a trial behind a load balancer with a password.
+ * Goal: {@code scripts/cluster} passes flags to its nodes, as needed to try out a local cluster with basic auth behind
+ * a load balancer.
  *
- * <p>Method: the test runs the trial in one shell on a separate host, where all ports are free. The directory has a space in its name, and the
- * trial without a password is still running.
+ * <p>Method: run the commands in one shell on an isolated host, where all ports are free. The directory name contains a
+ * space, and a cluster without basic auth is already running.
  */
 @ClusterTest
 class BalancerTrialTest {

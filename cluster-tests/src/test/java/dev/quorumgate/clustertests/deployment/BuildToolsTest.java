@@ -15,9 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: the scripts refuse a Maven or a JDK that is too old before the build begins.
+ * Goal: the scripts reject an outdated Maven or JDK before the build starts.
  *
- * <p>Method: copies of the scripts run on an {@link ImitatedMac}. Maven is a stub that prints its version as Debian's does, in bold.
+ * <p>Method: copies of the scripts run in a fake macOS environment ({@link ImitatedMac}). Maven is a stub that prints
+ * its version in bold, as Debian's Maven does.
  */
 class BuildToolsTest {
     @TempDir

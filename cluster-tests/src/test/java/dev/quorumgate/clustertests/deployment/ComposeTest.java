@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code docker/compose.yaml} starts one gateway that does not fail while nodes are killed, drained and stopped.
- * {@link WholeLifeTest} continues from there.
+ * Goal: {@code docker/compose.yaml} starts a cluster that stays available while nodes are killed, drained and stopped.
+ * {@link WholeLifeTest} adds upgrades, replacements and alerts.
  *
- * <p>Method: the services of the file, with the real HAProxy, nginx and Prometheus on the files that are shipped, under a
- * load of clients that never retry.
+ * <p>Method: run the compose file's services, including a real HAProxy, nginx and Prometheus with the shipped
+ * configurations, under load from clients that never retry.
  */
 @ClusterTest
 class ComposeTest {
@@ -74,7 +74,7 @@ class ComposeTest {
                 .as("a zero before the first increment, and each export once")
                 .startsWith(0.0)
                 .endsWith(3.0 * EXPORTS_EACH_PHASE);
-        // Nodes that know no majority for a moment were asked by others than their balancer and Prometheus, too.
+        // Clients other than the balancer and Prometheus also scraped nodes that briefly had no quorum.
         assertThat(prometheus.firedSince(0))
                 .allSatisfy(alert -> assertThat(alert).startsWith("QuorumgateScrapesFail{"));
     }
@@ -104,7 +104,10 @@ class ComposeTest {
         scenario.endAndCheck();
     }
 
-    /** Adds 1 to a counter with each export, and never retries. The balancer asks each node in its turn. */
+    /**
+     * Sends OTLP exports that each add 1 to a counter, without retries. The balancer distributes them round-robin over
+     * the nodes.
+     */
     private static void exportOverGrpc(String address) {
         ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
                 .disableRetry()
@@ -172,7 +175,7 @@ class ComposeTest {
         List<Long> times = scrapes.stream().map(Sample::millis).toList();
         long last = times.get(times.size() - 1);
         for (Series series : prometheus.history(PUSHED)) {
-            // Without those of a scrape that came between the two questions.
+            // Ignore the samples of any scrape that ran between the two queries.
             assertThat(series.samples().stream().map(Sample::millis).filter(time -> time <= last))
                     .as("%s: a sample of each scrape", series.labels())
                     .containsExactlyElementsOf(times);

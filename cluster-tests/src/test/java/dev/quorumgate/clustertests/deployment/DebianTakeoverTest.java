@@ -17,9 +17,11 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: a new node of the Debian package gets the complete file of Debian's Pushgateway, or the log says why it does not.
+ * Goal: a new node installed from the Debian package gets the complete persistence file of Debian's Pushgateway, or the
+ * log explains why not.
  *
- * <p>Method: the script that runs before each start, on a directory in the place of the root. {@code scripts/try-deb} uses the real packages.
+ * <p>Method: run the service's {@code prepare-takeover} script against a temporary root directory.
+ * {@code scripts/try-deb} tests the real packages.
  */
 @EnabledOnOs(OS.LINUX)
 class DebianTakeoverTest {

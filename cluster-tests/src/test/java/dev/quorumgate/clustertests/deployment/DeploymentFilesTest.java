@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the files in {@code docker/} are understood by those who read them, to the last word.
+ * Goal: every setting in the files in {@code docker/} is valid for the tool that reads it.
  *
- * <p>Method: the schema of compose, systemd itself, and the flags that {@code quorumgate serve --help} knows. Those for Kubernetes have a
- * test of their own.
+ * <p>Method: validate the files with the Compose schema, {@code systemd-analyze}, and the flag list of
+ * {@code quorumgate serve --help}. {@link KubernetesFilesTest} covers the Kubernetes files.
  */
 class DeploymentFilesTest {
     private static final Path DOCKER = Build.root().resolve("docker");
@@ -36,7 +36,7 @@ class DeploymentFilesTest {
 
     @Test
     void theComposeFileMatchesItsSchema() throws Exception {
-        // Its parts carry names of an older draft, which are used nowhere.
+        // Remove the schema's unused "id" keywords, which belong to an older JSON Schema draft.
         String schema = Files.readString(ClientTools.library("compose").resolve("compose-spec.json"))
                 .replaceAll("\"id\": *\"[^\"]*\",", "");
         Map<String, Object> document = new HashMap<>(ComposeFile.read().document());
@@ -49,7 +49,7 @@ class DeploymentFilesTest {
         assertThat(problems(schema, GSON.toJson(misspelt))).isNotEmpty();
     }
 
-    /** Podman and CRI-O do not assume Docker's registry. The image of the nodes is built locally. */
+    /** Podman and CRI-O do not default to Docker's registry. The node image is exempt, because it is built locally. */
     @Test
     void imagesThatArePulledNameTheirRegistry() throws Exception {
         Pattern image = Pattern.compile("(?m)^(?: *image: |ARG BASE=)(?!quorumgate\\b)(\\S+)");
@@ -69,7 +69,7 @@ class DeploymentFilesTest {
         Build.publishNodeJar();
         String help = Shell.require(
                 List.of(DOCKER.resolveSibling("scripts/quorumgate").toString(), "serve", "--help"));
-        // These are no flags. They are for commands, for HAProxy or for the JVM.
+        // These variables are not node flags. They configure CLI commands, HAProxy or the JVM.
         Set<String> others = Set.of(
                 "QUORUMGATE_MAINTENANCE",
                 "QUORUMGATE_ENDPOINTS",
@@ -100,7 +100,7 @@ class DeploymentFilesTest {
     @Test
     void systemdAcceptsTheUnitAsWellSandboxed(@TempDir Path directory) throws Exception {
         assumeTrue(Shell.has("systemd-analyze"), "skipped: the program 'systemd-analyze' (Debian: systemd) is missing");
-        // It wants to see the program, too.
+        // systemd-analyze also checks that the executable exists.
         Path unit = Files.writeString(
                 directory.resolve("quorumgate.service"),
                 Files.readString(DOCKER.resolve("systemd/quorumgate.service"))

@@ -24,16 +24,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: links in the documents have targets, and the commands in them are valid.
+ * Goal: the documentation has no broken links and no invalid commands.
  *
- * <p>Method: each link of each Markdown file to a file in the repository, including the heading, as GitHub spells it. Each
- * command in the manual, the runbooks and the operator's guide is compared with the {@code --help} of its verb.
+ * <p>Method: resolve every Markdown link to a repository file, including its heading anchor as GitHub generates it.
+ * Check each CLI command in the manual, the runbooks and the operator's guide against its {@code --help} output.
  */
 @ClusterTest
 class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\\n]*`");
-    /** Without what the launcher alone knows. */
+    /**
+     * Matches a documented {@code quorumgate} command line, except for {@code serve}, {@code help} and the launcher's
+     * {@code prepare}.
+     */
     private static final Pattern COMMAND =
             Pattern.compile("(?:^ {4}|`)(?:sudo )?quorumgate ((?!serve|prepare|help)[a-z][^`\\n]*)", Pattern.MULTILINE);
 
@@ -49,7 +52,10 @@ class DocumentsTest {
         assertThat(brokenLinks(documents)).isEmpty();
     }
 
-    /** The machines of the tests need no password, so they would not notice. */
+    /**
+     * Without a terminal, a remote sudo cannot prompt for a password. The test machines have passwordless sudo, so
+     * running the commands would not reveal this.
+     */
     @Test
     void sudoOnAnotherMachineHasATerminalToAskForThePassword() throws IOException {
         List<String> lines = new ArrayList<>();
@@ -78,7 +84,10 @@ class DocumentsTest {
         }
     }
 
-    /** Reads the list from the script, because building a package takes too long for each run. */
+    /**
+     * Returns a predicate for the pages that packages omit. Reads the list from {@code scripts/package}, because
+     * building a package is too slow for every test run.
+     */
     private static Predicate<Path> leftOutOfPackages(Path docs) throws IOException {
         Matcher removed =
                 REMOVED_FROM_PACKAGES.matcher(Files.readString(Build.root().resolve("scripts/package")));
@@ -112,7 +121,7 @@ class DocumentsTest {
         assertThat(errors(cli, List.of("alarm", "list", "--of=n1"))).isNotEmpty();
     }
 
-    /** What the help of a verb does not know of a command. */
+    /** Returns an error for each subcommand or flag in {@code command} that its {@code --help} output does not list. */
     private static List<String> errors(Cli cli, List<String> command) throws Exception {
         Cli.Result help = cli.run(withHelp(command));
         List<String> errors = new ArrayList<>();
@@ -131,7 +140,10 @@ class DocumentsTest {
         return errors;
     }
 
-    /** Of a line of shell, without its comment. A variable as the value of a flag stands for a number. */
+    /**
+     * Splits a shell command line into words, and drops a trailing comment. A shell variable used as a flag value is
+     * replaced by a number.
+     */
     private static List<String> words(String line) {
         return WORD.matcher(line.replaceFirst("\\s+# .*", ""))
                 .results()
@@ -144,7 +156,7 @@ class DocumentsTest {
         return Stream.concat(command.stream(), Stream.of("--help")).toArray(String[]::new);
     }
 
-    /** Each with its document. */
+    /** Returns the broken links in the given documents, each prefixed with its document's path. */
     static List<String> brokenLinks(List<Path> documents) throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path document : documents) {
@@ -157,7 +169,7 @@ class DocumentsTest {
         return broken;
     }
 
-    /** Returns the links of a document to local files. What looks like a link in code is none. */
+    /** Returns a document's links to local files, ignoring link syntax inside code. */
     private static List<String> links(Path document) throws IOException {
         return LINK.matcher(CODE.matcher(Files.readString(document)).replaceAll(""))
                 .results()
@@ -166,7 +178,7 @@ class DocumentsTest {
                 .toList();
     }
 
-    /** Whether a link in a document leads to a file, and to a heading in it if it names one. */
+    /** Returns true if the link's target file exists and contains the link's heading anchor, if any. */
     private static boolean leadsSomewhere(Path document, String link) throws IOException {
         Path target = target(document, link);
         int hash = link.indexOf('#');

@@ -27,11 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: the commands of the operator's guide do what it says.
+ * Goal: the commands in the operator's guide work as documented.
  *
- * <p>Method: the test reads them from the pages of the guide, and runs them on {@link Machines} with the cluster of the manual and with
- * access rules. It causes the problem of a section, runs the commands on the right machine, and checks the result. A command that was not
- * run fails the test, and so does a section without a test. {@link ServiceTest} runs the first steps and the changes under load.
+ * <p>Method: read the commands from the guide, and run them on {@link Machines} that host the documented cluster with
+ * access rules. For each section, cause the problem that it describes, run its commands on the appropriate machine, and
+ * check the result. An unexecuted command or an untested section fails the test. {@link ServiceTest} covers the initial
+ * setup and changes under load.
  */
 @ClusterTest
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // the first test builds the machines and the packages
@@ -87,7 +88,7 @@ class GuideTest {
         }
     }
 
-    /** These procedures leave the first members as they are, so they share one cluster. */
+    /** Runs several procedures on one shared cluster, because none of them changes the initial members. */
     @Tag("long")
     @Test
     void dailyWork(TestRun run) throws Exception {
@@ -163,7 +164,7 @@ class GuideTest {
         cluster.setUp("host4", added.take());
         added.rest(OPERATOR);
 
-        // The printed command has the flags of the leader, so it needs only the files that they name.
+        // The printed command includes the leader's flags, so the host needs only the files that those flags refer to.
         Matcher printed = Pattern.compile("quorumgate serve (.*)")
                 .matcher(machines.require(OPERATOR, "quorumgate member add host5 --dry-run"));
         assertThat(printed.find()).isTrue();
@@ -257,7 +258,7 @@ class GuideTest {
                 .isEqualTo(200);
     }
 
-    /** Also checks that the passwords and the rules are still in force. */
+    /** Scrapes a host as the Prometheus user, and asserts that basic auth and the access rules are still enforced. */
     private static String scrape(Machines machines, String host) throws Exception {
         machines.awaitReady(host);
         String curl = "curl -sSf -g --cacert tls/ca.crt 'https://" + host + ":9091/metrics?collect[]=pushed'";

@@ -8,13 +8,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 
-/** An environment for scripts with only programs that macOS has, without their GNU options, and with bash in its mode for version 3.2. */
+/**
+ * A fake macOS environment for shell scripts. It has only programs that macOS ships, rejects their GNU options, and
+ * runs bash in 3.2 compatibility mode.
+ */
 final class ImitatedMac {
     private static final String PROGRAMS =
             "awk basename bash cat chmod cksum cp curl dirname grep head ls mkdir mktemp mv nice perl ps rm"
                     + " sh sleep tail tee tr uname wc";
 
-    /** What runs before the real program. */
+    /** Maps a program name to the shell code that its wrapper runs first, to emulate the macOS version. */
     private static final Map<String, String> DIFFERENCES = Map.of(
             "readlink", refuse("-[fem]"),
             "env", "[ \"$1\" != -C ] || exit 64",
@@ -26,7 +29,7 @@ final class ImitatedMac {
 
     private ImitatedMac() {}
 
-    /** Puts the programs into a directory, and returns the variables that make a script use them. */
+    /** Installs the programs in {@code bin}, and returns the environment variables that make a script use them. */
     static Map<String, String> environment(Path bin) throws IOException, InterruptedException {
         Shell.require(List.of("bash", "-c", "ln -sf $(type -P " + PROGRAMS + ") \"$0\"", bin.toString()));
         for (Map.Entry<String, String> each : DIFFERENCES.entrySet()) {
@@ -39,7 +42,9 @@ final class ImitatedMac {
         return Map.of("PATH", bin.toString(), "BASH_COMPAT", "32", "BASH_ENV", start.toString());
     }
 
-    /** Writes a shell script. It replaces a link, and not the target of the link. */
+    /**
+     * Writes an executable shell script. If {@code file} is a symbolic link, replaces the link rather than its target.
+     */
     static void program(Path file, String commands) throws IOException {
         Files.createDirectories(file.getParent());
         Files.deleteIfExists(file);

@@ -38,10 +38,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: what the Helm chart makes, with its examples and without, and the manifest for those who have no Helm, is understood by Kubernetes and
- * by HAProxy, and its parts find each other.
+ * Goal: the Helm chart's output, with and without the example values, and the static manifest are valid for Kubernetes
+ * and HAProxy, and the references between their objects resolve.
  *
- * <p>Method: Helm, the models of Kubernetes' own client, and HAProxy's own check. Names are compared, which no schema looks at.
+ * <p>Method: use Helm, the models of the official Kubernetes client, and HAProxy's configuration check. The test
+ * compares names and selectors itself, because no schema checks them.
  */
 class KubernetesFilesTest {
     private static final Path DOCKER = Build.root().resolve("docker");
@@ -70,7 +71,10 @@ class KubernetesFilesTest {
         assertThatThrownBy(manifest::validate).hasMessageContaining("readynessProbe");
     }
 
-    /** Kubernetes refuses a StatefulSet in which these differ from the one that it has. */
+    /**
+     * Kubernetes rejects a StatefulSet update that changes the selector, service name, pod management policy or volume
+     * claim templates.
+     */
     @Test
     void theManifestCanBeAppliedOverEarlierOnes() throws Exception {
         JsonObject set = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate");
@@ -127,7 +131,7 @@ class KubernetesFilesTest {
                 .hasSize(7);
     }
 
-    /** Values that name a registry or a repository give the same names as with earlier charts. */
+    /** Values that set a registry or a repository must yield the same image names as with earlier chart versions. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -291,7 +295,10 @@ class KubernetesFilesTest {
         }
     }
 
-    /** Without a grace period of its own, a failed probe gives the preStop hook that of the pod. */
+    /**
+     * Asserts that startup and liveness probes check only the process, and set a short grace period. Otherwise, after a
+     * failed probe, the preStop hook gets the pod's full grace period.
+     */
     private static void requireThatProbesRestartOnlyBrokenProcessesAndSoon(Manifest manifest) {
         List<JsonObject> probes = manifest.of("StatefulSet", "Deployment", "DaemonSet").stream()
                 .map(Manifest::container)
@@ -411,7 +418,7 @@ class KubernetesFilesTest {
                 directory.resolve("haproxy.cfg"),
                 configuration(manifest, "quorumgate-balancer").getOrDefault("haproxy.cfg", ""));
         Map<String, String> environment = new HashMap<>(environment(manifest.workload("quorumgate-balancer")));
-        // These names cannot be resolved here.
+        // Kubernetes service names do not resolve on the test machine.
         environment.replaceAll((variable, value) -> value.replaceFirst("^quorumgate-.*:", "127.0.0.1:"));
         assertThat(environment).as("for Prometheus").containsEntry("BALANCER_METRICS", ":8405");
         if (environment.containsKey("BALANCER_CERTIFICATE")) {

@@ -21,11 +21,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the data of a node outlives the directory of the package that started it, and the options of its JVM suit the machine and
- * those of the user.
+ * Goal: a node's data outlives the package directory that it was started from, and its JVM options fit the machine and
+ * the user's options.
  *
- * <p>Method: {@code scripts/launcher} as {@code bin/quorumgate} of a package, with a script in place of Java that prints the
- * storage path or its options.
+ * <p>Method: install {@code scripts/launcher} as a package's {@code bin/quorumgate}, with a stub {@code java} that
+ * prints the storage path or its options.
  */
 @EnabledOnOs(OS.LINUX)
 class LauncherTest {
@@ -119,7 +119,10 @@ class LauncherTest {
         assertThat(options(24, "max", "-Xms1g")).doesNotContain("-Xms24m");
     }
 
-    /** Without the option, parallel compressed scrapes end a node whose heap still has room. Java 25 does not know it. */
+    /**
+     * Without {@code GCLockerRetryAllocationCount}, concurrent compressed scrapes terminate a node that still has free
+     * heap. Java 25 does not support the option.
+     */
     @Test
     void anOlderJavaKeepsWaitingForACollection() throws Exception {
         assertThat(options(24, "max", "")).contains("-XX:GCLockerRetryAllocationCount=1000");
@@ -375,7 +378,10 @@ class LauncherTest {
                 .doesNotContain("checking", "keeping the data");
     }
 
-    /** Writes the settings of a service, and returns the variables with which the launcher finds them. */
+    /**
+     * Writes the systemd service's settings files, and returns the {@code env} arguments with which the launcher finds
+     * them.
+     */
     private List<String> service(String variables) throws IOException {
         Files.createFile(
                 Files.createDirectories(parent.resolve("etc/quorumgate")).resolve("flags"));
@@ -405,7 +411,10 @@ class LauncherTest {
         return run(List.of("PRINT_OPTIONS=yes", variable), parent, command);
     }
 
-    /** Returns the options of a node's JVM, in a namespace that has this much memory and this limit for its control group. */
+    /**
+     * Returns the JVM options that the launcher chooses for a node, in a namespace with the given physical memory and
+     * cgroup memory limit.
+     */
     private String options(long gibibytes, String limit, String given) throws Exception {
         return options(gibibytes, limit, given, "serve");
     }

@@ -16,10 +16,11 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: dpkg starts, restarts and stops the node when it should, never fails for it, and leaves the data where it is.
+ * Goal: the Debian maintainer scripts start, restart and stop the node at the right times, never fail because the node
+ * does, and keep its data.
  *
- * <p>Method: the scripts of the Debian package as dpkg calls them, on a directory in the place of the root, with programs that only write down how
- * they were called.
+ * <p>Method: call the scripts as dpkg does, against a temporary root directory, with stub programs that record their
+ * invocations.
  */
 @EnabledOnOs(OS.LINUX)
 class MaintainerScriptsTest {
@@ -162,7 +163,7 @@ class MaintainerScriptsTest {
         assertThat(program.toFile().setExecutable(true)).isTrue();
     }
 
-    /** How a script calls the programs. */
+    /** Runs a maintainer script, asserts that it succeeds, and returns its invocations of the stub programs. */
     private List<String> call(String script, String... arguments) throws Exception {
         Files.deleteIfExists(calls);
         Shell.Result result = run(script, arguments);

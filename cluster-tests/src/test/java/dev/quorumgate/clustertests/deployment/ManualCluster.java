@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The cluster that the manual starts and that its other pages assume, with a method for each step of "Start a cluster". */
+/**
+ * The cluster that the manual sets up in "Start a cluster" and assumes on its other pages. Each method runs the
+ * documented commands of one step.
+ */
 final class ManualCluster {
     static final List<String> HOSTS = List.of("host1", "host2", "host3");
     static final String CLUSTERING = "docs/clustering.md";
@@ -18,14 +21,17 @@ final class ManualCluster {
 
     private final Machines machines;
 
-    /** The commands of step 2: installation, certificates, users, flags and start. */
+    /**
+     * The commands that set up a member (step 2): install the package, certificates, users and flags, and start the
+     * service.
+     */
     private final List<String> onMember;
 
     private final List<String> checkAndRules;
     private final List<String> onBalancer;
     private final List<String> onClient;
 
-    /** Takes the first step, with this package. */
+    /** Boots the machines, uploads the package, and runs step 1 of "Start a cluster" on the operator's machine. */
     ManualCluster(Machines machines, Path debianPackage) throws IOException, InterruptedException {
         this.machines = machines;
         machines.boot(OPERATOR, BALANCER, "host1", "host2", "host3");
@@ -40,7 +46,7 @@ final class ManualCluster {
         new Procedure(machines, "docs/operating.md", "Operating Quorumgate").rest(OPERATOR);
     }
 
-    /** Takes the steps up to a healthy cluster. */
+    /** Runs the documented steps up to a healthy three-member cluster, without the load balancer. */
     static ManualCluster start(Machines machines) throws IOException, InterruptedException {
         ManualCluster cluster = new ManualCluster(machines, DebianPackage.ofThisBuild());
         for (String host : HOSTS) {
@@ -50,14 +56,16 @@ final class ManualCluster {
         return cluster;
     }
 
-    /** Takes step 2. {@code beforeStart} come before its last command. */
+    /**
+     * Installs, configures and starts a member. The {@code beforeStart} commands run just before the service starts.
+     */
     void setUp(String host, String... beforeStart) throws IOException, InterruptedException {
         runAll(host, onMember.subList(0, 4));
         runAll(host, List.of(beforeStart));
         machines.require(host, onMember.get(4));
     }
 
-    /** Takes step 2 without the flags and the start. */
+    /** Installs a member's package, certificates and users, without writing its flags or starting it. */
     void installFiles(String host) throws IOException, InterruptedException {
         runAll(host, onMember.subList(0, 3));
     }
@@ -71,12 +79,12 @@ final class ManualCluster {
         machines.awaitReady(host);
     }
 
-    /** Takes the last step, and returns the scrape. */
+    /** Runs the documented example push and scrape, and returns their output. */
     String pushAndScrape() throws IOException, InterruptedException {
         return runAll(OPERATOR, onClient);
     }
 
-    /** Restarts a member as the manual does. */
+    /** Restarts a member with the commands of the manual's "Rolling restart" section. */
     void restart(String host) throws IOException, InterruptedException {
         Procedure restart = new Procedure(machines, "docs/operating/upgrades.md", "Rolling restart");
         runAll(
@@ -87,7 +95,7 @@ final class ManualCluster {
         restart.end();
     }
 
-    /** Ends a node with SIGKILL, and keeps systemd from starting it again. */
+    /** Kills a node with SIGKILL, and prevents systemd from restarting it. */
     void kill(String host) throws IOException, InterruptedException {
         machines.require(host, "sudo systemctl kill --signal=KILL quorumgate && sudo systemctl stop quorumgate");
     }

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Goal: {@code scripts/package} creates a package that runs elsewhere, has only the files for its platform, and is
- * reproducible. The same holds for the Debian package.
+ * Goal: {@code scripts/package} creates an archive and a Debian package that are relocatable, reproducible, and contain
+ * only the files for their platform.
  *
- * <p>Method: two packages of one build. {@code MaintainerScriptsTest} covers the scripts of the Debian package.
+ * <p>Method: package the same build twice. {@code MaintainerScriptsTest} covers the Debian maintainer scripts.
  */
 @ClusterTest
 @EnabledOnOs(OS.LINUX)
@@ -32,7 +32,7 @@ class PackageTest {
     private static final String NATIVES_OF_OTHERS =
             ".*(aarch64|aarch_64|musl|win|osx|darwin|\\.dll|\\.dylib|\\.jnilib).*";
 
-    /** The build is replaced by a script that only reports that it was reached. */
+    /** Replaces the build script with a stub that only reports that it was called. */
     @Test
     void beginsWithABuildInAFreshClone(TestRun run) throws Exception {
         assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
@@ -174,7 +174,7 @@ class PackageTest {
         for (String file : List.of("README.md", "docs/operating.md", "docker/systemd/quorumgate.service")) {
             assertThat(directory.resolve(name).resolve(file)).isNotEmptyFile();
         }
-        // What its parts name is there, too.
+        // The files that the packaged Prometheus configuration refers to must be packaged too.
         Shell.require(List.of(
                 ClientTools.peer("promtool").toString(),
                 "check",

@@ -29,10 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the trained cache of a package works in another directory and on an older processor. A node whose JVM rejects it still runs, and
- * {@code doctor} says so. The bundled JRE runs the agents that a system JRE runs.
+ * Goal: a package's AOT cache works in another directory and on an older CPU. A node whose JVM rejects the cache still
+ * runs, and {@code doctor} reports the rejection. The bundled JRE supports the same agents as a system JRE.
  *
- * <p>Method: one package, built with the newest JDK of the machine. QEMU imitates a processor without AVX.
+ * <p>Method: build one package with the machine's newest JDK. QEMU emulates a CPU without AVX.
  */
 @ClusterTest
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
@@ -45,7 +45,10 @@ class PackagedJavaTest {
     private static Path home;
     private static String launcher;
 
-    /** The package is below a non-ASCII path. This JVM may be unable to name that, so it uses a link. */
+    /**
+     * Builds the package and unpacks it under a non-ASCII path. The test JVM may be unable to encode that path, so it
+     * uses a symbolic link.
+     */
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void unpack(@TempDir Path directory) throws Exception {
@@ -80,7 +83,7 @@ class PackagedJavaTest {
                 emulated.resolve("bin/java"),
                 "exec qemu-x86_64 -cpu Nehalem '" + home.resolve("jre/bin/java") + "' \"$@\"");
         for (String profile : List.of("burst", "throughput")) {
-            // "recover" has the options of a node.
+            // "recover" runs with the same JVM options as a node.
             assertThat(Shell.require(List.of(
                             "env",
                             "QUORUMGATE_JAVA_HOME=" + emulated,
@@ -161,7 +164,7 @@ class PackagedJavaTest {
         cluster.node("n1").log().awaitSaying("Listening for transport dt_socket");
     }
 
-    /** Starts a node with only these variables, and pushes to it. */
+    /** Starts a node in a clean environment with the given variables, and asserts that it accepts a push. */
     private static TestCluster start(TestRun run, String... variables) throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=/usr/bin:/bin", "JAVA_HOME=/nowhere"));
         command.addAll(List.of(variables));

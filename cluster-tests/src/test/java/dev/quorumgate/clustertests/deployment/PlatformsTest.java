@@ -24,16 +24,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.xerial.snappy.SnappyFramedOutputStream;
 
 /**
- * Goal: the program starts on macOS, from a clone made on Windows, and with directories that are mounted noexec. Where it cannot start, it names
- * the cause.
+ * Goal: Quorumgate starts on macOS, from a clone made on Windows, and with directories that are mounted noexec. If it
+ * cannot start, it reports the cause.
  *
- * <p>Method: the mounts and Git are real. macOS is an {@link ImitatedMac}, and a variable makes RocksDB assume musl.
+ * <p>Method: the mounts and Git are real. {@link ImitatedMac} stands in for macOS, and an environment variable makes
+ * RocksDB assume musl.
  */
 @ClusterTest
 class PlatformsTest {
     private static final String ROOT = Build.root().toString();
 
-    /** A newer bash accepts all of this even in its mode for 3.2. */
+    /** Inspects the script text, because a newer bash accepts newer syntax even in 3.2 compatibility mode. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -57,7 +58,7 @@ class PlatformsTest {
                 .doesNotContainPattern("(declare|local) -[Agnlu]|\\{\\w+}[<>]|\\$\\{\\w+(\\[[^]]*])?[,^@]");
     }
 
-    /** Maven and Java are stubs. */
+    /** Runs the real scripts with stubs in place of Maven and Java. */
     @Test
     void twoCommandsOnMacOsBuildOnceAndFindJava(TestRun run) throws Exception {
         assumeTrue(Shell.has("perl"), "skipped: the program 'perl' is missing");
@@ -157,7 +158,7 @@ class PlatformsTest {
             throws Exception {
         Path body = run.directory("push").resolve("body");
         try (OutputStream out = new SnappyFramedOutputStream(Files.newOutputStream(body))) {
-            // A short text would be stored without compression.
+            // Snappy would leave a short body uncompressed.
             out.write(("# a comment\n".repeat(100) + "m 1\n").getBytes(StandardCharsets.UTF_8));
         }
         NodeProcess node = run.process("node", withNoexec(run, host, program));

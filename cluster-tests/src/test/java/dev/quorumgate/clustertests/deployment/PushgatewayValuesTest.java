@@ -20,9 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Goal: each value for the chart prometheus-pushgateway works in our chart, or is refused with what to write instead.
+ * Goal: every Helm value of the prometheus-pushgateway chart either works in the Quorumgate chart, or is rejected with
+ * a suggested replacement.
  *
- * <p>Method: Helm renders values of the kinds that users of that chart write. Each run has many of them, because it takes time.
+ * <p>Method: Helm renders values that are typical for that chart's users. Rendering is slow, so each call combines many
+ * values.
  */
 class PushgatewayValuesTest {
     @ParameterizedTest

@@ -31,11 +31,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: a client that pushes now and then over one connection, and never tries again, loses no push: neither through the shipped
- * balancers nor at a node.
+ * Goal: a client that pushes occasionally over one keep-alive connection, and never retries, loses no push, either
+ * through the shipped balancers or directly at a node.
  *
- * <p>Method: clients with pauses of one to two minutes, each longer than what web servers usually allow, for some minutes
- * ({@code -Dreused.minutes=10}); one node is killed meanwhile.
+ * <p>Method: clients push at intervals of one to two minutes, which exceed typical web server idle timeouts. They run
+ * for several minutes (for example {@code -Dreused.minutes=10}), and one node is killed halfway through.
  */
 @ClusterTest
 class ReusedConnectionTest {
@@ -102,7 +102,7 @@ class ReusedConnectionTest {
         assertThat(stored).hasValueGreaterThan(2 * clients.size());
     }
 
-    /** One connection, which is used again and again, and never replaced. */
+    /** A client that sends all pushes over one connection, and never reconnects. */
     private static final class Client implements Closeable {
         private final Socket socket;
         private final BufferedReader responses;
@@ -117,7 +117,10 @@ class ReusedConnectionTest {
                     .getBytes(StandardCharsets.ISO_8859_1);
         }
 
-        /** The first line of the answer, which has no body when all is well, or what became of the connection. */
+        /**
+         * Sends a push, and returns the response's status line or the I/O error. Reads no body, because a successful
+         * response has none.
+         */
         String push() {
             try {
                 return answer();

@@ -56,11 +56,11 @@ class ScriptsTest {
         assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("preparing fast starts"));
     }
 
-    /** The run that makes the archive starts a whole cluster. */
+    /** Tagged {@code long}, because the training run that creates the class archive starts a whole cluster. */
     @Tag("long")
     @Test
     void servesWithAClassArchive(TestRun run) throws Exception {
-        // The nodes of later tests would use it.
+        // Delete the archive afterwards, or the nodes of later tests would use it.
         run.atEnd(() -> Shell.require(List.of(
                 "bash",
                 "-c",
@@ -116,7 +116,10 @@ class ScriptsTest {
         assertThat(result.output()).contains("scripts/" + name);
     }
 
-    /** A JVM does not start with two collectors, and the script chooses one as well. */
+    /**
+     * The launcher must omit its default garbage collector if the user chooses one, because a JVM does not start with
+     * two.
+     */
     @Tag("long")
     @Test
     void respectsTheChosenGarbageCollectorAndItsLog(TestRun run) throws Exception {
@@ -145,7 +148,10 @@ class ScriptsTest {
         assertThat(node.stop()).isZero();
     }
 
-    /** As systemd starts a service with a socket unit, and as the Pushgateway's users write flags: without a verb. */
+    /**
+     * Starts the node as systemd does for a socket unit, and passes flags without the {@code serve} command, as
+     * Pushgateway users do.
+     */
     @Tag("long")
     @Test
     void servesOnASocketFromSystemd(TestRun run) throws Exception {
@@ -171,7 +177,7 @@ class ScriptsTest {
 
         assertThat(push.exitCode()).as(push.output()).isZero();
         assertThat(exitCode).isZero();
-        // Java disables standard error when it closes such a socket, and the end of the log would be lost.
+        // Java disables standard error when it closes an inherited socket, which would lose the end of the log.
         assertThat(node.log().lines()).last().asString().contains("msg=stopped");
     }
 
@@ -190,7 +196,7 @@ class ScriptsTest {
 
         Shell.Result kill = host.shell(script("cluster") + " kill n1", environment);
         assertThat(kill.exitCode()).as(kill.output()).isZero();
-        // A follower applies committed entries with the next message of the leader, and {@code status} does not wait
+        // A follower applies committed entries when the leader's next message arrives, and {@code status} does not wait
         // for that.
         Waiting.untilAsserted(
                 "the push on n2, in its status",

@@ -17,13 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: systemd learns when {@code systemctl start} may return, and what a node waits for.
+ * Goal: a node notifies systemd when {@code systemctl start} may return, and reports what the node is waiting for.
  *
- * <p>Method: a datagram socket in the place of systemd's, and a member of three whose others come later.
+ * <p>Method: a datagram socket stands in for systemd's notification socket. One member of three starts before the other
+ * two.
  */
 @ClusterTest
 class ServiceManagerTest {
-    /** Writes each datagram to standard output, as systemd would read it. */
+    /** A Python script that stands in for systemd, and prints each notification datagram to standard output. */
     private static final String LISTEN = """
             import socket, sys
             listener = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -37,7 +38,7 @@ class ServiceManagerTest {
     void aFirstStartReturnsAtOnceAndARestartWaitsForAMajority(TestRun run) throws Exception {
         assumeTrue(Shell.has("systemd-notify"), "skipped: the program 'systemd-notify' (Debian: systemd) is missing");
         assumeTrue(Shell.has("python3"), "skipped: the program 'python3' is missing");
-        // Longer paths than about 100 letters do not fit a socket's address.
+        // A Unix socket path is limited to about 100 characters.
         Path directory = Files.createTempDirectory("notify");
         Path socket = directory.resolve("socket");
         run.atEnd(() -> {

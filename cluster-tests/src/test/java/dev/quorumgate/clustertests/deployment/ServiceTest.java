@@ -125,7 +125,10 @@ class ServiceTest {
                 + Duration.between(begun, Instant.now()).toMillis() + " ms");
     }
 
-    /** The operator first makes the mistake of a plain installation, and gives that node the files of a member. */
+    /**
+     * Replaces host3 after its machine is lost. First simulates an operator error: a default installation, which starts
+     * a standalone node, is given a member's certificates and users.
+     */
     private static void rebuild(Machines machines, ManualCluster cluster, PushLoad load) throws Exception {
         machines.lose("host3");
         load.awaitMore(PUSHES);
@@ -244,7 +247,10 @@ class ServiceTest {
         assertThat(cluster.pushAndScrape()).contains("some_metric");
     }
 
-    /** Runs the renewal twice. The first run issues certificates with three days left, as at the end of a year. */
+    /**
+     * Runs the certificate renewal procedure twice. The first run issues certificates that expire in three days, to
+     * simulate the end of their one-year validity.
+     */
     private static void renew(Machines machines, ManualCluster cluster) throws Exception {
         Procedure renewal = new Procedure(machines, SECURITY, "Renew certificates");
         List<String> steps = renewal.take(4);
@@ -277,7 +283,10 @@ class ServiceTest {
         assertThat(machines.require(OPERATOR, "quorumgate tls list")).containsPattern("alice.*in 364d");
     }
 
-    /** Each YAML block of the manual's section names its file in the first line. */
+    /**
+     * Sets up the certificate expiry alert from {@code docs/security.md}. Each YAML block there names its target file
+     * in the first line.
+     */
     private static void startCertificateAlert(Machines machines) throws Exception {
         machines.require(OPERATOR, "sudo apt install prometheus prometheus-blackbox-exporter");
         Matcher block = Pattern.compile("(?s)```yaml\n# (/etc/prometheus/\\S+)\n(.*?)```")
@@ -412,7 +421,10 @@ class ServiceTest {
                 .contains("drop-ins are not checked");
     }
 
-    /** Each of these mistakes would leave the node down after a restart. */
+    /**
+     * Asserts that the configuration check rejects settings that would keep the node from restarting, and warns of an
+     * unwritable backup path.
+     */
     private static void refusesBrokenSettings(Machines machines) throws Exception {
         String change = new Procedure(machines, SYSTEMD, "Change a setting").take();
         String pid = machines.require(
@@ -460,7 +472,7 @@ class ServiceTest {
         ManualCluster cluster = new ManualCluster(machines, DebianPackage.ofThisBuild());
         for (String host : HOSTS) {
             machines.upload(old, host);
-            // These are the steps of that release's manual.
+            // These steps come from the previous release's manual.
             machines.require(host, """
                     set -e
                     sudo apt install ./%s

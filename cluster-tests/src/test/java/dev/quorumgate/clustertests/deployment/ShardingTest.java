@@ -21,14 +21,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: with the sharding guide, each job reaches its own cluster, and Prometheus has all jobs.
+ * Goal: with the configuration from the sharding guide, each job is routed to its assigned cluster, and Prometheus
+ * scrapes all jobs.
  *
- * <p>Method: two single nodes behind the shipped HAProxy with TLS, and the guide's routing HAProxy and scrape job.
+ * <p>Method: run two standalone nodes, each behind the shipped HAProxy with TLS, plus the guide's routing HAProxy and
+ * scrape job.
  */
 @ClusterTest
 @Tag("long")
 class ShardingTest {
-    /** Differs from the address of the proxies. */
+    /** The client's source address, chosen to differ from the proxies' address. */
     private static final String CLIENT = "127.0.0.5";
 
     @Test
@@ -99,7 +101,7 @@ class ShardingTest {
         return "https://" + address;
     }
 
-    /** Retries, because the proxies may still be starting. */
+    /** Sends a request with curl. Retries, because the proxies may still be starting. */
     private static void send(Certificates tls, String method, String url, String body) throws Exception {
         Shell.require(List.of(
                 "curl",

@@ -308,7 +308,7 @@ class TestScriptTest {
         return script.start();
     }
 
-    /** Makes Maven write a report with these test cases, and then run the commands. */
+    /** Makes the Maven stub write a Surefire report with the given test cases, and then run the shell commands. */
     private void testsReport(String cases, String commands) throws IOException {
         write("surefire-reports/TEST-a.xml", "<testsuite name='KillTest' time='61.2'>" + cases + "</testsuite>");
         write("tests", "mkdir -p cluster-tests/target; cp -r surefire-reports cluster-tests/target\n" + commands);

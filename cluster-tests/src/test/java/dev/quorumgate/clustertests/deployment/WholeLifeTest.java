@@ -31,34 +31,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: no push and no query in Prometheus suffers while one node after the other fails, and in the end all of them. Alerts
- * fire only for problems that last.
+ * Goal: no push and no Prometheus query is affected while the nodes fail one at a time, until every node has failed.
+ * Alerts fire only for lasting problems.
  *
- * <p>Method: the services of {@code docker/compose.yaml}, with the real HAProxy on the file that is shipped. Clients that
- * never retry push through it. A real Prometheus scrapes through it, with the shipped alerts and their real durations. Each
- * node in turn is upgraded from an earlier revision, killed, drained and restarted, and replaced; then one stays dead.
- * Finally, the test queries the series in Prometheus, and compares each sample with the pushes that were acknowledged when
- * its scrape began.
+ * <p>Method: run the services of {@code docker/compose.yaml}, including a real HAProxy with the shipped configuration.
+ * Clients that never retry push through HAProxy, and a real Prometheus scrapes through it, with the shipped alerts and
+ * their real durations. Each node is upgraded from an earlier revision, killed, drained and restarted, and replaced;
+ * then one node stays down. Finally, each sample in Prometheus is compared with the pushes that were acknowledged when
+ * its scrape started.
  */
 @ClusterTest
 @Tag("long")
 class WholeLifeTest {
     private static final int PUSHES_EACH_PHASE = 60;
     private static final int TARGETS = 4;
-    /** Longer than a scrape may have to wait for a new leader; each scrape may take as long. */
+    /** The scrape interval and timeout. It exceeds the time that a scrape may have to wait for a new leader. */
     private static final String INTERVAL = "5s";
 
-    /** In a quarter of an hour; QuorumgateLeaderChanges fires for more. */
+    /** The most leader elections in 15 minutes that do not fire the QuorumgateLeaderChanges alert. */
     private static final int ORDINARY_ELECTIONS = 4;
 
     private static final String PUSHED = "load_value";
 
-    /** The longest time that one of the alerts about a dead member wants to see it (QuorumgateTargetDown), and some. */
+    /**
+     * How long a node stays down: the longest {@code for} duration of the alerts about a dead member
+     * (QuorumgateTargetDown), plus a margin.
+     */
     private static final Duration DEAD = Duration.ofSeconds(120 + 25);
 
     private static final String OLDER_REVISION = System.getProperty("older.revision", "c496888");
 
-    /** Something that happens to a node, which is there again when it ends. */
+    /** A fault or maintenance operation on one node. The node is running again when the operation returns. */
     private interface Event {
         void happenTo(ClusterNode node) throws Exception;
     }
@@ -74,7 +77,8 @@ class WholeLifeTest {
         life.eachInTurn("drained", node -> life.drainAndRestart(node, node));
         life.assertFired("while each node was upgraded, killed and drained");
         life.eachInTurn("replaced", life::replace);
-        // Its fourth start within an hour, each of which was meant; no rule can know that.
+        // Each node has now restarted four times within an hour. An alert rule cannot know that the restarts were
+        // intended.
         Set<String> fired = new TreeSet<>();
         for (ClusterNode node : life.cluster.all()) {
             fired.add("QuorumgateRestarts{instance=" + node.name() + ", job=quorumgate}");
@@ -98,7 +102,7 @@ class WholeLifeTest {
         life.endAndCheck();
     }
 
-    /** Three nodes behind a load balancer under load, with a Prometheus that watches. */
+    /** Three nodes behind a load balancer, with a continuous push load and a Prometheus that monitors them. */
     private static final class Life {
         private final TestRun run;
         private final ComposedCluster compose;
@@ -132,7 +136,10 @@ class WholeLifeTest {
             return new Life(run, compose, scenario, load, prometheus);
         }
 
-        /** First to the followers, then to the leader: so each time one node leads when it happens to it, and no more elections come of it. */
+        /**
+         * Disrupts each follower and then the leader, so that every pass hits the leader once and causes no extra
+         * elections.
+         */
         void eachInTurn(String what, Event event) throws Exception {
             List<ClusterNode> leaderLast = new ArrayList<>(cluster.followers());
             leaderLast.add(cluster.leader());
@@ -164,7 +171,7 @@ class WholeLifeTest {
             node.kill();
             load.awaitMore(PUSHES_EACH_PHASE);
             ClusterNode coming = compose.replacement(node);
-            Cli members = cluster.cli(); // of the two running nodes: a waiting node does not know the leader
+            Cli members = cluster.cli(); // only the two running nodes: a joining node does not know the leader
             coming.start();
             coming.log().awaitSaying("quorumgate member replace " + node.name());
             members.require("member", "replace", node.name(), compose.spelled(coming), "--wait=60s", "--timeout=60s");
@@ -176,21 +183,26 @@ class WholeLifeTest {
             cluster.cli().require("health", "--wait=60s");
         }
 
-        /** Exactly these alerts have fired since the beginning, whether they still do or not. */
+        /**
+         * Asserts that exactly the given alerts have fired since the test started, including alerts that have resolved.
+         */
         void assertFired(String when, String... alerts) {
             Set<String> fired = prometheus.firedSince(begunMillis);
             run.note("alerts that fired %s: %s".formatted(when, fired));
             assertThat(fired).as("alerts %s", when).isEqualTo(withChangesOfLeaders(Set.of(alerts)));
         }
 
-        /** Each of these fires now, and no other. */
+        /** Asserts that exactly the given alerts are currently firing. */
         void assertFiring(String when, Set<String> alerts) {
             Set<String> firing = prometheus.firing();
             run.note("alerts that fire %s: %s".formatted(when, firing));
             assertThat(firing).as("alerts %s", when).isEqualTo(withChangesOfLeaders(alerts));
         }
 
-        /** On a machine that is too busy elections fail, so that there may be more of them than the four here. */
+        /**
+         * Adds QuorumgateLeaderChanges to the expected alerts if there were more than the four planned elections.
+         * Elections can fail and repeat on an overloaded machine.
+         */
         private Set<String> withChangesOfLeaders(Set<String> alerts) {
             Set<String> all = new TreeSet<>(alerts);
             if (scenario.lastTerm() - firstTerm > ORDINARY_ELECTIONS) {
