@@ -14,12 +14,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * Everything that the clients of a cluster pushed and saw, with the check of it. Each series is a register with one writer
- * and increasing values. So a history is linearizable exactly if each scrape shows, for each series, <ul> <li>at least the
- * value that was acknowledged before the scrape began, <li>at least the value of any scrape that had ended before this one
- * began, and <li>no value that was sent after the scrape ended, or that a node reported as not stored. </ul> The same holds
- * for the log index and the state hash of a scrape: the index never decreases, and an index has the same hash on all nodes.
- * Calls may overlap.
+ * Records the pushes and scrapes of a cluster's clients, and checks that they are linearizable. Thread-safe.
+ *
+ * <p>Each series is a register with one writer and increasing values. A history is therefore linearizable if and only
+ * if each scrape returns, for each series,
+ *
+ * <ul>
+ *   <li>at least the value that was acknowledged before the scrape started,
+ *   <li>at least the value returned by any scrape that completed before this scrape started, and
+ *   <li>no value that was sent after the scrape completed, or that a node reported as not stored.
+ * </ul>
+ *
+ * <p>Likewise, the log index of successive scrapes must never decrease, and an index must have the same state hash on
+ * all nodes.
  */
 public final class History {
     private static final int WRONGS_KEPT = 20;
@@ -32,7 +39,7 @@ public final class History {
     private final AtomicLong wrongScrapes = new AtomicLong();
     private final List<String> firstWrongs = new ArrayList<>();
 
-    /** What a scrape that begins now must show. */
+    /** The minimum series values and log index that a scrape must return, captured just before the scrape starts. */
     static final class Floor {
         private final long begunNanos = System.nanoTime();
         private final Map<String, Long> acknowledged = new HashMap<>();
@@ -54,12 +61,12 @@ public final class History {
         return registers.values();
     }
 
-    /** To be called before a scrape is sent. */
+    /** Captures the minimum values that a scrape must return. Call this before sending the scrape request. */
     Floor floor() {
         return new Floor(this);
     }
 
-    /** Judges a scrape that a node answered with 200. */
+    /** Checks a successful (200) scrape for linearizability, and records any violation. */
     void judge(String node, Floor floor, Response scrape) {
         Judgement judgement = new Judgement(node, floor, scrape);
         judgement.pass();
@@ -74,28 +81,28 @@ public final class History {
         }
     }
 
-    /** Scrapes that were judged. */
+    /** Returns the number of scrapes checked. */
     public long scrapes() {
         return scrapes.get();
     }
 
-    /** Scrapes among them that show what they must not. */
+    /** Returns the number of scrapes that violated linearizability. */
     public long wrongScrapes() {
         return wrongScrapes.get();
     }
 
-    /** The problem of the first of them. */
+    /** Returns descriptions of the first few scrapes that violated linearizability. */
     public List<String> firstWrongs() {
         synchronized (firstWrongs) {
             return List.copyOf(firstWrongs);
         }
     }
 
-    /** The problem of the samples that a Prometheus on this machine has of a pushed series; empty for none. */
+    /** Returns the linearizability violations in the samples that a local Prometheus has stored for a pushed series. */
     public List<String> judge(Prometheus.Series stored) {
         Map<String, String> labels = new TreeMap<>(stored.labels());
         String name = labels.remove("__name__");
-        labels.put("instance", ""); // Prometheus knows no empty labels
+        labels.put("instance", ""); // Prometheus drops empty labels
         String series = labels.entrySet().stream()
                 .map(label -> label.getKey() + "=\"" + label.getValue() + "\"")
                 .collect(Collectors.joining(",", name + "{", "}"));
@@ -107,7 +114,7 @@ public final class History {
         long shown = 0;
         for (Prometheus.Sample sample : stored.samples()) {
             long value = (long) sample.value();
-            // It puts a scrape a little earlier if that makes its times regular, and never later.
+            // Prometheus may move a scrape timestamp slightly earlier to align it, but never later.
             long least = Math.max(shown, register.acknowledgedBefore(sample.millis()));
             if (value < least || value > register.sent()) {
                 wrong.add("%s is %d at %d, where %d had been acknowledged or shown, and %d was sent last"
@@ -118,7 +125,7 @@ public final class History {
         return wrong;
     }
 
-    /** A scrape and its problem. */
+    /** Checks one scrape for linearizability, and collects the violations. */
     private final class Judgement {
         private final String node;
         private final Floor floor;

@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 
-/** Clients that add 1 to a counter, and repeat each push with its key on any node until it is acknowledged. */
+/**
+ * Clients that continuously increment an aggregated counter. Each push is retried on random nodes, with the same
+ * idempotency key, until it is acknowledged.
+ */
 public final class Increments implements AutoCloseable {
     public static final String SERIES = "calls_total{instance=\"\",job=\"functions\"}";
 
@@ -50,7 +53,10 @@ public final class Increments implements AutoCloseable {
         }
     }
 
-    /** Some attempts give up so early that their push is still under way. */
+    /**
+     * Sends one increment, and returns true if it is acknowledged. Some attempts use a timeout so short that it expires
+     * while the push is in flight.
+     */
     private boolean push(String key, Random random) throws InterruptedException {
         List<Gateway> all = gateways.get();
         Duration timeout = Duration.ofMillis(random.nextInt(8) == 0 ? 10 : 3000);
@@ -69,7 +75,7 @@ public final class Increments implements AutoCloseable {
         Waiting.until(goal + " increments are acknowledged", () -> acknowledged.get() >= goal);
     }
 
-    /** Lets each client finish its push, and returns the number of all increments. */
+    /** Stops the clients after their current push, and returns the total number of increments. */
     public long finish() throws InterruptedException, ExecutionException {
         isEnding = true;
         for (Future<?> client : clients) {
@@ -78,7 +84,7 @@ public final class Increments implements AutoCloseable {
         return acknowledged.get();
     }
 
-    /** Returns how many retries would have counted twice without their key. */
+    /** Returns the number of retries that would have been counted twice without an idempotency key. */
     public long recognizedRetries() {
         return recognized.get();
     }

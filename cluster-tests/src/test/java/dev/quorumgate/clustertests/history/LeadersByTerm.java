@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Whom the nodes, by their logs, took for the leader of each term. */
+/** Extracts from node logs the leaders that were reported for each Raft term. */
 final class LeadersByTerm {
     private static final Pattern ROLE_LINE = Pattern.compile("role=\\w+ leader=(\\w+) term=(\\d+)");
     private static final String NOBODY = "none";

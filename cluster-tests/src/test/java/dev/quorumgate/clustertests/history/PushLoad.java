@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A steady load of pushes by several clients that never retry. Each client has its own groups and pushes rising values to one
- * after the other, through the given nodes in turn.
+ * A steady push load from several clients that never retry. Each client pushes increasing values to its own groups, and
+ * chooses groups and target nodes round-robin.
  */
 public final class PushLoad {
     private static final int CLIENTS = 4;
     private static final int GROUPS_EACH = 3;
-    /** Leaves the nodes most of the two cores. */
+    /** The default delay between a client's pushes, which leaves most of a two-core machine to the nodes. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final String name;
@@ -44,10 +44,10 @@ public final class PushLoad {
     }
 
     /**
-     * Begins to push.
+     * Starts the client threads.
      *
-     * @param name the job of its groups
-     * @param paddingBytes by which the bodies are longer, as a help text
+     * @param name the job name of the pushed groups
+     * @param paddingBytes the length of the HELP text that pads each push body
      */
     static PushLoad start(String name, History history, List<Gateway> targets, int paddingBytes) {
         PushLoad load = new PushLoad(name, history, paddingBytes);
@@ -61,7 +61,7 @@ public final class PushLoad {
         return load;
     }
 
-    /** Sends no more pushes to other nodes than these; returns when those under way to others have ended. */
+    /** Waits for in-flight pushes to complete, and then sends all further pushes to the given nodes. */
     public void sendTo(List<ClusterNode> nodes) throws InterruptedException {
         pause();
         targets = gateways(nodes);
@@ -72,7 +72,7 @@ public final class PushLoad {
         return nodes.stream().map(ClusterNode::gateway).toList();
     }
 
-    /** Returns when no push is under way; none begins until {@link #resume}. */
+    /** Waits for in-flight pushes to complete, and blocks new pushes until {@link #resume}. */
     public void pause() throws InterruptedException {
         permits.acquire(CLIENTS);
     }
@@ -81,34 +81,34 @@ public final class PushLoad {
         permits.release(CLIENTS);
     }
 
-    /** As {@link #resume}, and sends no pushes to other nodes than these. */
+    /** Resumes a paused load, and sends all further pushes to the given nodes. */
     public void resumeTo(List<ClusterNode> nodes) {
         targets = gateways(nodes);
         resume();
     }
 
-    /** From now on, each client waits so long between two pushes. */
+    /** Sets the delay between two pushes of each client. */
     public void pace(Duration pause) {
         pauseNanos = pause.toNanos();
     }
 
-    /** Waits until so many more pushes have been acknowledged. */
+    /** Waits until {@code count} more pushes have been acknowledged. */
     public void awaitMore(long count) {
         long goal = acknowledged.get() + count;
         Waiting.until(goal + " pushes are acknowledged", () -> acknowledged.get() >= goal);
     }
 
-    /** Pushes that were answered with 200. */
+    /** Returns the number of pushes that returned 200. */
     public long acknowledged() {
         return acknowledged.get();
     }
 
-    /** The longest time that an acknowledged push took. */
+    /** Returns the maximum latency of the acknowledged pushes. */
     public Duration slowest() {
         return Duration.ofNanos(slowestNanos.get());
     }
 
-    /** The pushes that were not answered with 200, in words. */
+    /** Returns a description of each push that did not return 200. */
     public List<String> failures() {
         synchronized (failures) {
             return List.copyOf(failures);
@@ -119,7 +119,7 @@ public final class PushLoad {
         return timeline;
     }
 
-    /** Lets the pushes under way end, and pushes no more. */
+    /** Stops the clients, and waits for in-flight pushes to complete. */
     public void end() throws InterruptedException {
         ending = true;
         for (Thread thread : threads) {
@@ -127,7 +127,7 @@ public final class PushLoad {
         }
     }
 
-    /** One client; all of its state belongs to its thread. */
+    /** A client that pushes sequentially. Its state is confined to its thread. */
     private final class Client {
         private final int number;
         private final List<Register> registers = new ArrayList<>();

@@ -9,10 +9,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pushed series, with the numbers 1, 2, 3 … as its values, pushed one after the other by one client. Written by that
- * client's thread, read by all.
+ * Models a pushed series as a single-writer register, to which one client pushes the values 1, 2, 3 … in order. Only
+ * that client's thread writes; any thread may read.
  *
- * <p>After a push whose fate the client does not know, nothing more is pushed to the series: that push may be applied at any
+ * <p>After a push with an unknown outcome, the client abandons the series, because that push may be applied at any
  * later time.
  */
 final class Register {
@@ -20,7 +20,7 @@ final class Register {
     private final String pushTimeSeries;
     private final String group;
     private final Set<Long> refused = ConcurrentHashMap.newKeySet();
-    /** By the time of its answer, in milliseconds since 1970, the value that was acknowledged last then. */
+    /** Maps each response time, in Unix milliseconds, to the latest value acknowledged at that time. */
     private final NavigableMap<Long, Long> acknowledgedAt = new ConcurrentSkipListMap<>();
 
     private volatile long sent;
@@ -28,10 +28,13 @@ final class Register {
     private volatile boolean inDoubt;
     private volatile @Nullable Window window;
 
-    /** When the push that was acknowledged last was on its way. */
+    /** The request and response times of an acknowledged push. */
     record Window(Instant sent, Instant answered) {}
 
-    /** The register of one client's group; {@code part} counts how often the client had to begin a new one. */
+    /**
+     * Creates the register for one of a client's groups. {@code part} is a per-client sequence number, which
+     * distinguishes a new register from the abandoned register that it replaces.
+     */
     Register(String load, int client, int group, int part) {
         String name = "client=\"" + client + "\",group=\"" + group + "\",instance=\"\",job=\"" + load + "\",part=\""
                 + part + "\"";
@@ -40,7 +43,7 @@ final class Register {
         this.group = "/job/" + load + "/client/" + client + "/group/" + group + "/part/" + part;
     }
 
-    /** As it is written in a scrape. */
+    /** Returns the series name and labels as they appear in a scrape. */
     String series() {
         return series;
     }
@@ -49,12 +52,12 @@ final class Register {
         return pushTimeSeries;
     }
 
-    /** The grouping key in a push URL. */
+    /** Returns the grouping key as a push URL path. */
     String group() {
         return group;
     }
 
-    /** The value to send next. */
+    /** Returns the next value to push, and records it as sent. */
     long beginPush() {
         long value = sent + 1;
         sent = value;
@@ -71,7 +74,7 @@ final class Register {
         inDoubt = true;
     }
 
-    /** The node says that the push was not stored and never will be. */
+    /** Records that a node rejected the last push, so its value must never be stored. */
     void refuse() {
         refused.add(sent);
     }
@@ -84,17 +87,20 @@ final class Register {
         return inDoubt;
     }
 
-    /** The last value sent: none above it may be seen. */
+    /** Returns the last value sent. No scrape may return a higher value. */
     long sent() {
         return sent;
     }
 
-    /** The highest value that a read must see if it begins now; 0 without one. */
+    /**
+     * Returns the last acknowledged value, or 0 if there is none. A read that starts now must return at least this
+     * value.
+     */
     long acknowledged() {
         return acknowledged;
     }
 
-    /** The highest value that a read must have seen if it began at this Unix time in milliseconds; 0 without one. */
+    /** Returns the last value acknowledged before the given Unix time in milliseconds, or 0 if there is none. */
     long acknowledgedBefore(long millis) {
         Map.Entry<Long, Long> last = acknowledgedAt.lowerEntry(millis);
         return last == null ? 0 : last.getValue();

@@ -17,10 +17,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.assertj.core.api.SoftAssertions;
 
-/** A cluster under a load of pushes while all of its nodes are scraped, and what must be true of it after any faults. */
+/**
+ * Pushes to and scrapes a cluster continuously while a test injects faults, and checks the consistency invariants
+ * afterwards.
+ */
 public final class Scenario {
     private static final double NANOS_PER_SECOND = 1e9;
-    /** A time of today in seconds is a double with a resolution of a quarter of a microsecond. */
+    /**
+     * The tolerance for push times, in seconds. As a double, a current Unix time has a resolution of a quarter of a
+     * microsecond.
+     */
     private static final double RESOLUTION = 1e-6;
 
     private final TestRun run;
@@ -47,22 +53,27 @@ public final class Scenario {
         run.atEnd(this.watch::end);
     }
 
-    /** Begins to scrape all nodes. */
+    /** Starts a scenario that continuously scrapes all nodes. */
     public static Scenario begin(TestRun run, TestCluster cluster) {
         return begin(run, cluster, 1);
     }
 
-    /** Begins to scrape all nodes, each with several clients at a time. */
+    /** Starts a scenario that continuously scrapes each node with several concurrent clients. */
     public static Scenario begin(TestRun run, TestCluster cluster, int scrapersEach) {
         return new Scenario(run, cluster, history -> ScrapeWatch.start(history, cluster.all(), scrapersEach));
     }
 
-    /** Begins to scrape through a balancer alone: a node that is asked directly while it cannot know tells so, and counts it. */
+    /**
+     * Starts a scenario that scrapes only through a load balancer. A direct scrape of a node that cannot confirm its
+     * state would fail, and the node would count the failure.
+     */
     public static Scenario beginBehind(TestRun run, TestCluster cluster, Gateway balancer) {
         return new Scenario(run, cluster, history -> ScrapeWatch.behind(history, balancer));
     }
 
-    /** Begins to scrape through the balancer of machines whose nodes were started by commands of the manual. */
+    /**
+     * Starts a scenario that scrapes through the load balancer of machines that were set up with the manual's commands.
+     */
     public static Scenario beginBehind(TestRun run, Machines machines) {
         Gateway balancer = machines.scraper(Machines.GATEWAY);
         return new Scenario(
@@ -72,27 +83,30 @@ public final class Scenario {
                 history -> ScrapeWatch.behind(history, balancer));
     }
 
-    /** A load of which no push may fail. */
+    /** Starts a push load in which every push must succeed. */
     public PushLoad load(List<ClusterNode> targets) {
         return load(targets, 0);
     }
 
-    /** A load of which no push may fail, whose bodies have so many more bytes. */
+    /** Starts a push load in which every push must succeed, with bodies padded by the given number of bytes. */
     public PushLoad load(List<ClusterNode> targets, int paddingBytes) {
         return begun(loads, "load", PushLoad.gateways(targets), paddingBytes);
     }
 
-    /** A load of which no push may fail, all of it through a load balancer. */
+    /** Starts a push load through a load balancer. Every push must succeed. */
     public PushLoad load(Gateway balancer) {
         return begun(loads, "load", List.of(balancer), 0);
     }
 
-    /** A load to nodes that fail: its pushes may fail, but acknowledged ones count. */
+    /** Starts a push load for nodes that may go down. Pushes may fail, but acknowledged pushes must not be lost. */
     public PushLoad recklessLoad(List<ClusterNode> targets) {
         return begun(loadsThatMayFail, "reckless", PushLoad.gateways(targets), 0);
     }
 
-    /** The same through a load balancer. Scenarios that share a cluster need different names for their loads. */
+    /**
+     * Starts a push load through a load balancer, in which pushes may fail. Scenarios that share a cluster must use
+     * different load names.
+     */
     public PushLoad recklessLoad(String name, Gateway balancer) {
         return begun(loadsThatMayFail, name, List.of(balancer), 0);
     }
@@ -112,12 +126,12 @@ public final class Scenario {
         return watch;
     }
 
-    /** The last term that had a leader, by the logs of the nodes. */
+    /** Returns the highest Raft term for which a node logged a leader. */
     public long lastTerm() {
         return LeadersByTerm.of(logs.get()).keySet().stream().max(Long::compare).orElse(0L);
     }
 
-    /** Ends load and scrapes. */
+    /** Stops all push loads and scrapers. */
     public void end() throws InterruptedException {
         for (PushLoad load : loads) {
             load.end();
@@ -128,7 +142,7 @@ public final class Scenario {
         watch.end();
     }
 
-    /** Ends load and scrapes, waits until the nodes are equal, and checks everything that must be true at any time. */
+    /** Stops all push loads and scrapers, waits for the replicas to converge, and checks all consistency invariants. */
     public void endAndCheck() throws InterruptedException {
         end();
         Response last = finalScrape.get();
@@ -175,7 +189,7 @@ public final class Scenario {
                         LeadersByTerm.of(logs.get())));
     }
 
-    /** No acknowledged push is missing, and there is nothing else except possibly pushes with an unknown outcome. */
+    /** Checks that a series has its last acknowledged value, or the value of a later push with an unknown outcome. */
     private static void checkValue(SoftAssertions softly, Register register, Exposition shown) {
         double value = shown.samples().getOrDefault(register.series(), 0.0);
         double acknowledged = register.acknowledged();
@@ -186,7 +200,10 @@ public final class Scenario {
         }
     }
 
-    /** A push that was applied a second time, after its answer, would show the time of that. */
+    /**
+     * Checks that the push time lies between the last push's request and response. A push that was applied again after
+     * its response would have a later time.
+     */
     private static void checkPushTime(SoftAssertions softly, Register register, Exposition shown) {
         Register.Window window = register.window();
         if (window != null && !register.isInDoubt() && register.acknowledged() == register.sent()) {

@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Scrapes nodes, or a balancer in front of them, all the time and has each scrape judged. Scrapes that fail are counted apart: no answer is no lie. */
+/**
+ * Continuously scrapes nodes or their load balancer, and checks each response against the {@link History}. Failed
+ * scrapes are counted separately, because they do not violate linearizability.
+ */
 public final class ScrapeWatch {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
@@ -29,7 +32,7 @@ public final class ScrapeWatch {
     private final Timeline timeline = new Timeline();
     private volatile boolean ending;
 
-    /** The target: a node, or a load balancer. */
+    /** A scrape target: a node or a load balancer. */
     private record Target(String name, Gateway gateway) {
         static Target of(ClusterNode node) {
             return new Target(node.name(), node.gateway());
@@ -40,14 +43,17 @@ public final class ScrapeWatch {
         this.history = history;
     }
 
-    /** Begins to scrape, with as many threads for each node: with several, some wait while others ask again. */
+    /**
+     * Starts scraping each node with the given number of threads. With several threads, new scrapes arrive while
+     * earlier scrapes are still waiting.
+     */
     public static ScrapeWatch start(History history, List<ClusterNode> nodes, int threadsEach) {
         ScrapeWatch watch = new ScrapeWatch(history);
         nodes.forEach(node -> watch.add(node, threadsEach));
         return watch;
     }
 
-    /** Begins to scrape whichever nodes a balancer chooses, and no node directly. */
+    /** Starts scraping through a load balancer only. */
     static ScrapeWatch behind(History history, Gateway balancer) {
         ScrapeWatch watch = new ScrapeWatch(history);
         Target target = new Target("the balancer", balancer);
@@ -56,7 +62,7 @@ public final class ScrapeWatch {
         return watch;
     }
 
-    /** Begins to scrape one more node, which has joined. */
+    /** Starts scraping a node that has joined the cluster. */
     public void add(ClusterNode node) {
         add(node, 1);
     }
@@ -74,7 +80,7 @@ public final class ScrapeWatch {
         thread.start();
     }
 
-    /** Sends this number of concurrent scrapes; the future completes when all are answered and checked. */
+    /** Sends {@code count} concurrent scrapes. The future completes when all responses have been checked. */
     public CompletableFuture<Void> burst(ClusterNode node, int count) {
         CompletableFuture<?>[] scrapes = new CompletableFuture<?>[count];
         for (int i = 0; i < count; i++) {
@@ -91,35 +97,35 @@ public final class ScrapeWatch {
         return CompletableFuture.allOf(scrapes);
     }
 
-    /** Waits until a node has answered so many more scrapes with 200. */
+    /** Waits until {@code count} more scrapes of a node have returned 200. */
     public void awaitMore(ClusterNode node, long count) {
         long goal = answered(node) + count;
         Waiting.until(node + " has answered " + goal + " scrapes", () -> answered(node) >= goal);
     }
 
-    /** How many scrapes of a node were answered with 200 so far. */
+    /** Returns how many scrapes of a node have returned 200. */
     public long answered(ClusterNode node) {
         return counter(Target.of(node)).get();
     }
 
-    /** Scrapes that a node answered with 503. */
+    /** Returns how many scrapes have returned 503. */
     public long unavailable() {
         return unavailable.get();
     }
 
-    /** Scrapes that were answered neither with 200 nor with 503, in words. */
+    /** Returns a description of each scrape that returned neither 200 nor 503. */
     public List<String> failures() {
         synchronized (failures) {
             return List.copyOf(failures);
         }
     }
 
-    /** Of the steady scrapes, without bursts. */
+    /** Returns the timeline of the continuous scrapes, which excludes bursts. */
     public Timeline timeline() {
         return timeline;
     }
 
-    /** Lets the scrapes under way end, and scrapes no more. */
+    /** Stops scraping, and waits for in-flight scrapes to complete. */
     public void end() throws InterruptedException {
         ending = true;
         for (Thread thread : threads) {

@@ -16,7 +16,10 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** Runs that export one delta and then ping. Each request is repeated on any node until it is acknowledged. */
+/**
+ * Simulates short job runs, each of which sends one OTLP delta export and one ping. Each request is retried on random
+ * nodes until it is acknowledged.
+ */
 public final class ShortRuns implements AutoCloseable {
     private static final int HOSTS = 3;
     private static final String EXPORT = """
@@ -60,7 +63,10 @@ public final class ShortRuns implements AutoCloseable {
                         == 200);
     }
 
-    /** Lets each host finish its run, checks that each export and each ping has counted once, and returns the number of runs. */
+    /**
+     * Stops the hosts after their current run, checks that each export and ping was counted exactly once, and returns
+     * the number of runs.
+     */
     public int finish() throws InterruptedException, ExecutionException, IOException {
         isEnding = true;
         int runs = 0;

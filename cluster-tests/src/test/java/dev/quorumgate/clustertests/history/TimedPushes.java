@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** Pushes to one target that do not wait for each other, as those of independent jobs. Each has its own group. For one thread. */
+/**
+ * Sends asynchronous pushes to one target, as independent jobs would, and measures their latency. Each push has its own
+ * group. Not thread-safe.
+ */
 public final class TimedPushes {
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(15);
 

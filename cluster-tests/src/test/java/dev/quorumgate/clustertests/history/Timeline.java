@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** When requests failed or were slow. Each request is reported as it ends. Calls may overlap. */
+/** Records when requests failed or were slow. Clients report each request on completion. Thread-safe. */
 public final class Timeline {
     private static final Duration SLOW = Duration.ofSeconds(1);
 
@@ -14,7 +14,7 @@ public final class Timeline {
     private Instant lastSuccessBegun = Instant.MIN;
     private Instant lastTroubleEnded = Instant.MIN;
 
-    /** A request that was not answered with 200. */
+    /** A request that did not return 200. */
     public record Failure(Instant begun, String why) {}
 
     synchronized void answered(Instant begun, Response response) {
@@ -43,7 +43,10 @@ public final class Timeline {
         return failures.stream().filter(each -> each.begun().isAfter(time)).toList();
     }
 
-    /** From {@code time} to the end of the last request that failed or took over a second; zero if there was none since. */
+    /**
+     * Returns the duration from {@code time} to the end of the last request that failed or took over a second, or zero
+     * if none has since then.
+     */
     public synchronized Duration troubleSince(Instant time) {
         return lastTroubleEnded.isAfter(time) ? Duration.between(time, lastTroubleEnded) : Duration.ZERO;
     }

@@ -1,5 +1,6 @@
 /**
- * What clients did and saw, and what must be true of it. Start at {@link dev.quorumgate.clustertests.history.History}.
+ * Load generators, and consistency checks of the responses that they receive. Start at
+ * {@link dev.quorumgate.clustertests.history.History}.
  */
 @NullMarked
 package dev.quorumgate.clustertests.history;

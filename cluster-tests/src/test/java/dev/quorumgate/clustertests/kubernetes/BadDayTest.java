@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Goal: the Kubernetes guide brings all pushes back after the loss of one, two and all three volumes. */
+/** Goal: the procedures in the Kubernetes guide recover all pushes after the loss of one, two and all three volumes. */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -53,7 +53,7 @@ class BadDayTest {
         }
         jobs.assertAllAreStored();
 
-        // The value for the restore is still set.
+        // The Helm value that restores the backup is still set.
         jobs.pushDuring(() -> cluster.follow("A volume is lost"));
         run.note(jobs.toString());
     }
@@ -85,7 +85,7 @@ class BadDayTest {
         jobs.assertAllAreStored();
     }
 
-    /** The nodes get no time for their preStop hooks. */
+    /** Kills the given pods before their preStop hooks can run, and deletes their volumes. */
     private static void loseVolumes(Kubernetes cluster, String numbers) throws Exception {
         cluster.run(
                 "for i in %1$s; do container stop $LAB/pods/quorumgate-$i KILL; done; kubectl delete {pvc/data-,pod/}quorumgate-%1$s"

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Goal: no push fails while a release on three machines is upgraded, restarted, grown and shrunk. */
+/**
+ * Goal: no push fails while a Helm release on three Kubernetes nodes is upgraded, restarted, and scaled up and down.
+ */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -58,7 +60,10 @@ class ChangesTest {
         run.note(jobs.toString());
     }
 
-    /** A batch job takes the processor time that HAProxy has requested on m2. Its image is missing, so it stays. */
+    /**
+     * Displaces HAProxy from Kubernetes node m2 with a batch pod that reserves the CPU. The pod's image is missing, so
+     * the pod never completes.
+     */
     private static void fillAMachine(Kubernetes cluster) throws Exception {
         cluster.run("""
     kubectl create namespace batch && kubectl wait -n batch --for=create serviceaccount/default

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the chart installs on one machine and on two workers, a wrong value can be corrected, and its examples work. It can replace the plain manifest or a Pushgateway. */
+/**
+ * Goal: the Helm chart installs on one Kubernetes node and on two workers, a wrong value can be corrected, and the
+ * example values work. The chart can replace the plain manifest or a Pushgateway.
+ */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -66,7 +69,7 @@ class InstallationTest {
         cluster.run(secret.formatted(tls, "quorumgate-tls", "new"));
         awaitOutput(cluster, push.formatted("renewed", addresses.get(0), "change-me"), "200");
 
-        // A new leader would need the DNS to reach the others, so the pod is that of a follower.
+        // Delete a follower's pod, because a new leader would need DNS to reach the other members.
         cluster.run("kubectl exec quorumgate-0 -- quorumgate leader transfer quorumgate-0");
         cluster.run("pkill coredns && kubectl delete pod quorumgate-1 --timeout=90s");
         assertThat(cluster.log("quorumgate-1"))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Goal: pods that the majority needs keep running, unless the whole cluster is stopped. */
+/** Goal: pods that are needed for quorum keep running, unless the whole cluster is stopped. */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)

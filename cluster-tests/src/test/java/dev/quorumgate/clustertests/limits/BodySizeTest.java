@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: {@code --push.max-body-size} limits new pushes, and nothing that is stored or was taken by another node. */
+/** Goal: {@code --push.max-body-size} limits only new pushes, not stored data or pushes that another node accepted. */
 @ClusterTest
 class BodySizeTest {
     private static final int MEBIBYTE = 1 << 20;
-    /** A body takes up to 24 times its size while it is read. */
+    /** A heap for large pushes: parsing a body takes up to 24 times its size in memory. */
     private static final Program LARGE_HEAP = Program.withHeap("1500m");
 
     @Tag("long")
@@ -67,7 +67,7 @@ class BodySizeTest {
                     .as("led by " + leader)
                     .isEqualTo(200);
 
-            // The others say once a second what they can store.
+            // The other members report their size limits once a second.
             Waiting.until("n2 refuses what the others cannot store", () -> {
                 CompletableFuture<Response> tooLarge =
                         cluster.node("n2").gateway().pushAsync("/job/b", body(23));
@@ -98,7 +98,7 @@ class BodySizeTest {
         node.log().awaitSaying("--push.max-body-size: this size needs a heap of more than 72 MiB");
     }
 
-    /** Random characters, so that the log cannot pack it to less than four fifths. */
+    /** Builds a push body of random characters, which the Raft log cannot compress below 80% of its size. */
     private static String body(int mebibytes) {
         return new Random(1)
                         .ints(mebibytes * MEBIBYTE - MEBIBYTE / 2, '!', '~')

@@ -26,9 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a healthy cluster answers each of thousands of clients that arrive at once with 200.
+ * Goal: a healthy cluster returns 200 to each of thousands of simultaneous clients.
  *
- * <p>Method: a {@link Burst} is the first load of new nodes, so their code is cold. {@code scripts/bench --burst} measures its time.
+ * <p>Method: a {@link Burst} is the first load on new nodes, so the JIT has not warmed up.
+ * {@code scripts/bench --burst} measures the burst duration.
  */
 @ClusterTest
 class BurstTest {
@@ -37,7 +38,7 @@ class BurstTest {
             "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n";
     private static final String PASSWORD = "Authorization: Basic ZXRsOnNlY3JldA==";
 
-    /** There are more clients than this heap has connections for. */
+    /** The number of clients exceeds the connection limit for the small heap. */
     @Test
     void oneNodeWithAPasswordAndASmallHeap(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
@@ -49,7 +50,7 @@ class BurstTest {
         Midnight.assertAllGet200(run, Midnight.addresses(cluster.all()), 1800, client -> Burst.push(client, PASSWORD));
     }
 
-    /** Each hundredth client is a health check or a scrape. */
+    /** Every hundredth client sends a health check or a scrape instead of a push. */
     @Tag("long")
     @ParameterizedTest(name = "{0} nodes, {1} clients")
     @CsvSource({"3, 3000", "3, 10000", "1, 10000"})
@@ -88,14 +89,18 @@ class BurstTest {
         burstThrough(program, hasTls, Duration.ZERO, run);
     }
 
-    /** The checks and the first handshakes time out, as on nodes that are starved of CPU. */
+    /** HAProxy's health checks and first TLS handshakes time out, as they would with CPU-starved nodes. */
     @Tag("long")
     @Test
     void throughHaProxyWithLateHandshakes(TestRun run) throws Exception {
         burstThrough("haproxy", true, Duration.ofSeconds(12), run);
     }
 
-    /** @param pause how long the nodes stand still when the burst begins */
+    /**
+     * Sends a burst through a load balancer, and asserts that all pushes succeed.
+     *
+     * @param pause how long the node processes are suspended at the start of the burst
+     */
     private static void burstThrough(String program, boolean hasTls, Duration pause, TestRun run) throws Exception {
         Path tls = run.directory("tls");
         String config = webConfig(run, USERS + (hasTls ? certificates(run, tls) : ""));
@@ -130,7 +135,10 @@ class BurstTest {
                 run, List.of(Midnight.address(balancer)), CLIENTS, client -> Burst.push(client, PASSWORD));
     }
 
-    /** curl is the client, because its handshakes take little from the node. Each process has up to 300 connections. */
+    /**
+     * Uses curl as the client, because its TLS handshakes take few resources from the node. Each curl process opens up
+     * to 300 connections.
+     */
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"--http1.1", "--http2"})
@@ -163,7 +171,7 @@ class BurstTest {
         assertThat(responses.output().lines()).hasSize(CLIENTS).containsOnly("200");
     }
 
-    /** Each host sends 500 kB at 4 Mbit/s. The heaps are that of compose, and the smallest. */
+    /** Each host sends 500 kB at 4 Mbit/s. The heap sizes are the Docker Compose default and the minimum. */
     @Tag("long")
     @ParameterizedTest(name = "{0} MiB, chunked: {1}")
     @CsvSource({"258, false", "258, true", "51, false"})
@@ -195,7 +203,7 @@ class BurstTest {
         assertThat(responses.output().lines()).hasSize(40).containsOnly("200");
     }
 
-    /** The pushes that wait for their turn must not wait for one timeout after the other. */
+    /** Queued pushes must time out together, not one after another. */
     @Tag("long")
     @Test
     void withoutAMajorityAllFailAfterOneTimeout(TestRun run) throws Exception {
@@ -222,7 +230,7 @@ class BurstTest {
         return "--web.config.file=" + Files.writeString(run.directory("web").resolve("web.yml"), text);
     }
 
-    /** Returns the section of a web configuration for new certificates. */
+    /** Generates certificates, and returns the TLS section of a web configuration that uses them. */
     private static String certificates(TestRun run, Path directory) throws Exception {
         Cli cli = Cli.of(run, List.of("localhost:1"));
         cli.require("tls", "init", "--dir=" + directory);

@@ -21,8 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Endless pushes of new series, in shapes that a seed chooses. Consecutive seeds have different main shapes, and a tenth of the requests have
- * any shape. Each request fits into a heap of 96 MiB. The node needs {@link #FLAG}. For one thread.
+ * Generates an endless sequence of pushes with new series. The seed selects the main data shape, such as many small
+ * groups, and consecutive seeds select different shapes. A tenth of the requests have a random shape.
+ *
+ * <p>Each request fits into a 96 MiB heap. The node must run with {@link #FLAG}. Not thread-safe.
  */
 public final class DataShapes {
     static final String FLAG = "--push.enable-utf8-names";
@@ -32,7 +34,7 @@ public final class DataShapes {
     private static final List<Shape> SHAPES = List.of(Shape.values());
     private static final int GROUPS_PER_REQUEST = 200;
 
-    /** What a request adds. */
+    /** The kind of data that a request adds. */
     enum Shape {
         SMALL_GROUPS,
         HUGE_GROUPS,
@@ -41,7 +43,7 @@ public final class DataShapes {
         /** A few groups get very many families, whose names no other group has. */
         MANY_NAMES,
         MIXED_LABEL_SETS,
-        /** Names that are escaped for some scrapers, and become equal then. */
+        /** Label names that collide when they are escaped for scrapers without UTF-8 support. */
         DOTTED_NAMES,
         NATIVE_HISTOGRAMS,
         /** Single series with very many buckets, classic or native. */
@@ -68,7 +70,10 @@ public final class DataShapes {
         return series;
     }
 
-    /** Returns the job of the acknowledged group with the most series, among those that have no other label. */
+    /**
+     * Returns the job of the acknowledged group with the most series, among groups whose only grouping label is
+     * {@code job}.
+     */
     String jobOfLargestGroup() {
         return seriesByJob.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
@@ -76,7 +81,7 @@ public final class DataShapes {
                 .getKey();
     }
 
-    /** Sends the next request. The first one is a huge group. */
+    /** Sends the next push request. The first request always creates a huge group. */
     Response pushNext(Gateway gateway) throws IOException, InterruptedException {
         int id = requests++;
         Shape shape = random.nextInt(10) == 0 ? SHAPES.get(random.nextInt(SHAPES.size())) : main;

@@ -25,7 +25,10 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.GZIPInputStream;
 
-/** Reads a node in every way, with several clients at once. No answer is kept, because it may be larger than the heap of the test. */
+/**
+ * Exercises all read paths of a node (scrapes, query API, web UI and CLI) with concurrent clients. HTTP responses are
+ * streamed, because they may exceed the test's heap.
+ */
 public final class EveryRead {
     static final String PUSHED = "/metrics?collect%5B%5D=pushed";
     static final String TEXT = "text/plain;version=0.0.4;escaping=allow-utf-8";
@@ -47,7 +50,7 @@ public final class EveryRead {
         this.gateway = gateway;
     }
 
-    /** Scrapes in each format, and requires the same bytes with each compression. */
+    /** Scrapes in each format, and asserts that all compressions yield the same content. */
     void scrapes() throws Exception {
         List<Callable<Long>> scrapes = new ArrayList<>();
         for (String format : FORMATS) {
@@ -62,7 +65,7 @@ public final class EveryRead {
         }
     }
 
-    /** Returns the number of series in a scrape, without the times of the groups. */
+    /** Returns the number of series in a scrape, excluding the groups' push time series. */
     public long scrapedSeries() throws IOException {
         long series = 0;
         try (InputStream response = open(PUSHED, DELIMITED, "gzip")) {
@@ -81,7 +84,10 @@ public final class EveryRead {
         return series;
     }
 
-    /** Reads the query API and the web pages, each with three clients. The job has a group without other labels. */
+    /**
+     * Reads the query API and the web UI, with three clients per path. The job must have a group whose only grouping
+     * label is {@code job}.
+     */
     void apiAndPages(String job) throws Exception {
         inParallel(
                 3,
@@ -112,7 +118,7 @@ public final class EveryRead {
         atOnce(reads);
     }
 
-    /** Runs the commands that read. */
+    /** Runs the read-only CLI commands, and asserts that they succeed. */
     static void commands(Cli cli, String job, Path backup) throws Exception {
         assertThat(cli.require("group", "get", "--job", job).out()).startsWith("# TYPE ");
         assertThat(cli.require("group", "list", "--sort=size", "--limit=100000")
@@ -125,7 +131,10 @@ public final class EveryRead {
         cli.require("backup", "save", backup.toString()); // takes a snapshot
     }
 
-    /** Returns the decompressed answer. It fails unless the status is 200, and if the answer is cut off. */
+    /**
+     * Sends a GET request, and returns the decompressed response stream. An error status or a truncated response causes
+     * an exception.
+     */
     InputStream open(String path, String format, String compression) throws IOException {
         URLConnection connection = URI.create(gateway.url() + path).toURL().openConnection();
         connection.setReadTimeout(PATIENCE_MILLIS);
@@ -139,7 +148,7 @@ public final class EveryRead {
         };
     }
 
-    /** Reads an answer to its end. */
+    /** Reads and closes a response stream, and returns its CRC-32. */
     static long checksum(InputStream response) throws IOException {
         try (CheckedInputStream in = new CheckedInputStream(response, new CRC32())) {
             in.transferTo(OutputStream.nullOutputStream());

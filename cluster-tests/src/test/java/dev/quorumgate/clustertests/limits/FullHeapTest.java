@@ -28,13 +28,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a node can serve whatever it has acknowledged, and reads cause no refusal of pushes. Method: a small heap is filled with random data up
- * to the first 507. {@code -Dshapes.seed=11} runs one other seed.
+ * Goal: a node can serve all data that it has acknowledged, and reads do not cause pushes to be rejected.
+ *
+ * <p>Method: a small heap is filled with random data until the first 507. {@code -Dshapes.seed=11} runs only the given
+ * seed.
  */
 @ClusterTest
 @Tag("long")
 class FullHeapTest {
-    /** The collector is that of the launcher. This variable overrides the command line. */
+    /** Selects a small heap and the launcher's garbage collector. {@code _JAVA_OPTIONS} overrides the command line. */
     private static final String SMALL_HEAP = "_JAVA_OPTIONS=-Xmx96m -XX:-UseSerialGC -XX:+UseG1GC";
 
     private static final int HALF_A_HEAP_GROUPS = 360;
@@ -62,7 +64,7 @@ class FullHeapTest {
         read.scrapes();
         assertThat(read.scrapedSeries()).isEqualTo(data.series());
         read.apiAndPages(data.jobOfLargestGroup());
-        node.kill(); // before the backup, so that the start replays a log
+        node.kill(); // before the backup, so that startup replays the log
         node.start();
         TestCluster.awaitReady(node);
         EveryRead.commands(
@@ -75,7 +77,10 @@ class FullHeapTest {
         assertCommandsWork(cluster, data.jobOfLargestGroup());
     }
 
-    /** A forgotten run label makes each old run an overdue check, and the job page lists thousands of them. */
+    /**
+     * If {@code run_labels} omits a per-run label, each old run becomes an overdue check, and the job page lists
+     * thousands of checks.
+     */
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void servesAJobWhoseOverdueChecksFillTheHeap(TestRun run) throws Exception {
@@ -109,7 +114,10 @@ class FullHeapTest {
                         .collect(Collectors.joining(",", "{\"pushes\": [", "]}")));
     }
 
-    /** {@code RandomShapesTest} in the module {@code node} counts the work of their entries. */
+    /**
+     * Asserts that a rule change, a deletion and a wipe succeed on a full heap. {@code RandomShapesTest} in the
+     * {@code node} module measures the work per log entry for these commands.
+     */
     private static void assertCommandsWork(TestCluster cluster, String job) throws Exception {
         Gateway gateway = cluster.node("n1").gateway();
         cluster.cli()
@@ -127,14 +135,15 @@ class FullHeapTest {
     }
 
     /**
-     * The old and the new view do not fit into the smaller heap together, and a scraper holds the old one. The larger heap shows that the node
-     * ends that scrape before it is short of memory, because a snapshot can fill the heap faster than the node notices.
+     * The old and new state views do not fit into the smaller heap together, and a stalled scrape retains the old view.
+     * The larger heap shows that the node aborts the scrape before memory runs low, because a snapshot can fill the
+     * heap faster than the node can detect.
      */
     @ParameterizedTest(name = "{0} MiB")
     @ValueSource(ints = {96, 384})
     void aFollowerWithAFullHeapInstallsASnapshot(int heapMebibytes, TestRun run) throws Exception {
         TestCluster.Builder plan = run.cluster().flags(TestCluster.NO_ELECTION);
-        // Only one follower gets the small heap, and later: a full one would make the cluster refuse the pushes.
+        // Only one follower gets the small heap, and only later: a full heap would make the cluster reject the pushes.
         Path options = Files.writeString(run.directory("jvm").resolve("options"), "");
         List.of("n1", "n2", "n3")
                 .forEach(name -> plan.prefixOf(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
@@ -178,7 +187,7 @@ class FullHeapTest {
         InputStream outdated = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
         assertThat(gateway.push("/job/big0", "m 1\n").status()).isEqualTo(200);
         assertThat(EveryRead.checksum(patient)).isEqualTo(before);
-        cluster.cli().require("verify"); // holds a view as well
+        cluster.cli().require("verify"); // also retains a state view
         pushAll(gateway, 1);
         pushAll(gateway, 2);
 

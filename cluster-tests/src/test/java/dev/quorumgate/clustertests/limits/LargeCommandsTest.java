@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: commands for many thousands of groups do not stop pushes, and are completed although the leader dies.
+ * Goal: commands that affect many thousands of groups do not block pushes, and complete even if the leader crashes.
  *
- * <p>Method: the test waits until a part of the groups is gone, which only a deletion in steps can show, and acts at that moment.
+ * <p>Method: the test acts when only some of the groups have been deleted, which is possible only if the deletion spans
+ * several log entries.
  */
 @ClusterTest
 class LargeCommandsTest {
@@ -43,7 +44,7 @@ class LargeCommandsTest {
 
         JsonObject response = JsonParser.parseString(deletion.get().text()).getAsJsonObject();
         assertThat(response.get("deleted").getAsInt()).isEqualTo(GROUPS - 1);
-        // The trash of these small nodes holds the groups of several steps, but not of all.
+        // The trash of these small nodes has capacity for several steps of the deletion, but not for all.
         int restorable = GROUPS - 1 - response.get("not_restorable").getAsInt();
         assertThat(restorable).isGreaterThan(GROUPS / 4);
         assertThat(cluster.awaitEqualStates().text()).contains("spared{").doesNotContain("metric_0");
@@ -109,7 +110,7 @@ class LargeCommandsTest {
     private static TestCluster filled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         ManyGroups.push(cluster.leader().gateway(), "ci", GROUPS);
-        // A follower that lags behind would look as if a deletion had begun.
+        // A lagging follower would look as if the deletion had already started.
         for (ClusterNode node : cluster.all()) {
             Waiting.until("each node has all groups", () -> groupsOf(node) == GROUPS);
         }

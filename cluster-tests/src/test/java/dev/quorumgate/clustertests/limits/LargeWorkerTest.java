@@ -17,9 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: with default flags and the heap of the chart, three nodes take a push of 32 MiB every ten seconds, while small pushes go on.
+ * Goal: with default flags and the Helm chart's heap size, three nodes accept a 32 MiB push every ten seconds while
+ * small pushes continue.
  *
- * <p>Method: the body has the labels of a Flink worker. It goes to each node in turn, and a scrape follows it.
+ * <p>Method: the body has the labels of a Flink worker. The large pushes go to the nodes round-robin, and each is
+ * followed by a scrape.
  */
 @ClusterTest
 @Tag("long")
@@ -94,7 +96,7 @@ class LargeWorkerTest {
                 .isEqualTo(200);
     }
 
-    /** Returns the time of each push in milliseconds. */
+    /** Sends small pushes until stopped, and returns their latencies in milliseconds. */
     private List<Long> pushSmall(List<ClusterNode> nodes) {
         List<Long> times = new ArrayList<>();
         Awaitility.await("the large pushes have ended")

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Stores and deletes so many groups of one job that a command for all of them takes several log entries. */
+/** Pushes and deletes a job with so many groups that a command for the whole job spans several log entries. */
 public final class ManyGroups {
     private static final int GROUPS_PER_REQUEST = 500;
     private static final String BODY =
@@ -29,7 +29,7 @@ public final class ManyGroups {
         }
     }
 
-    /** Returns the path of one of the groups. They are sorted by their numbers. */
+    /** Returns the push path of the group with the given number. The groups sort in numeric order. */
     public static String path(String job, int number) {
         return "/job/" + job + "/instance/" + instance(number);
     }

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: three members with 1,000 groups live in 256 MiB each, through snapshots, elections, backups and the command before a stop.
+ * Goal: three members with 1,000 groups stay within 256 MiB each during snapshots, elections, backups and drains.
  *
- * <p>Method: each node runs through the launcher in a control group of its own, which its commands share, as they do in a container.
+ * <p>Method: the launcher starts each node in its own cgroup. CLI commands run in the same cgroup, as they do in a
+ * container.
  */
 @ClusterTest
 @Tag("long")
@@ -86,7 +87,9 @@ class MemoryLimitTest {
         }
     }
 
-    /** Replaces all groups so many times. Each time, a node is scraped and shows its first page. */
+    /**
+     * Replaces all groups the given number of times. After each round, scrapes a node and loads its web UI home page.
+     */
     private void pushAndRead(TestCluster cluster, int times) throws Exception {
         List<ClusterNode> nodes = cluster.running();
         for (int time = 0; time < times; time++) {

@@ -20,7 +20,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: neither many groups nor large pushes kill a node, and small pushes always find room. Nodes of tests have 256 MiB of heap. */
+/**
+ * Goal: neither many groups nor large pushes crash a node, and large pushes always leave memory for small pushes. Test
+ * nodes have a 256 MiB heap.
+ */
 @ClusterTest
 class MemoryTest {
     private static final int SERIES = 30_000;
@@ -28,7 +31,7 @@ class MemoryTest {
     private static final int SENDERS = 4;
     private static final int SMALL_PUSHES = 100;
 
-    /** Without the alarm the node dies after about a hundred pushes. */
+    /** Without the memory alarm, the node would crash after about a hundred pushes. */
     @Tag("long")
     @Test
     void pushesAreRefusedBeforeTheMemoryIsFull(TestRun run) throws Exception {
@@ -86,7 +89,7 @@ class MemoryTest {
                 .hasSize(stored + 1);
     }
 
-    /** Some of the large ones need more memory than there is and are refused, after they were read. */
+    /** Some large pushes need more memory than is available, and are rejected after their bodies have been read. */
     @Tag("long")
     @Test
     void largePushesLeaveMemoryForSmallOnes(TestRun run) throws Exception {
@@ -132,7 +135,7 @@ class MemoryTest {
         node.log().awaitSaying("rendered the first scrape");
     }
 
-    /** By itself, G1 does not collect in an idle process, and so keeps the heap of the burst. */
+    /** By default, G1 does not collect in an idle process, so the heap would stay at its peak size. */
     @Tag("long")
     @Test
     void theHeapShrinksAfterABurst(TestRun run) throws Exception {

@@ -16,14 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/** The nodes and the requests of the tests in which many jobs end at once. */
+/** Cluster configurations and requests for tests in which many jobs report at the same time. */
 final class Midnight {
-    /** The heap that the launcher chooses in 256 MiB. This variable overrides the command line. */
+    /**
+     * Selects the heap that the launcher chooses under a 256 MiB memory limit. {@code _JAVA_OPTIONS} overrides the
+     * command line.
+     */
     static final List<String> SMALL_HEAP = List.of("env", "_JAVA_OPTIONS=-Xmx51m -XX:NewRatio=6");
 
     private Midnight() {}
 
-    /** Plans nodes that start as the README says. */
+    /** Returns a builder for nodes that start through the launcher script with default flags, as in the README. */
     static TestCluster.Builder launched(TestRun run, int nodes) {
         return run.cluster()
                 .nodes(nodes)
@@ -32,7 +35,7 @@ final class Midnight {
                 .flagsOfTheProduct();
     }
 
-    /** Plans such nodes with 256 MiB each, in control groups of their own. */
+    /** Returns a builder for nodes that start through the launcher script, each in its own 256 MiB cgroup. */
     static TestCluster.Builder launchedIn256Mib(TestRun run, int nodes) {
         TestCluster.Builder plan = launched(run, nodes);
         for (int node = 1; node <= nodes; node++) {
@@ -57,7 +60,7 @@ final class Midnight {
         assertThat(burst.answers()).isEqualTo(Map.of("200", clients));
     }
 
-    /** Returns a push, a ping or an export, in turn. */
+    /** Returns a push, ping or OTLP export request, depending on the client number. */
     static byte[] anyKind(int client) {
         return switch (client % 3) {
             case 0 -> Burst.push(client);
@@ -66,7 +69,7 @@ final class Midnight {
         };
     }
 
-    /** Returns the export of a process that has counted one row in each of so many series. */
+    /** Returns an OTLP export request with the given number of counter series, each with the value 1. */
     static byte[] export(int process, int series) {
         long nowNanos = System.currentTimeMillis() * 1_000_000;
         StringBuilder points = new StringBuilder();

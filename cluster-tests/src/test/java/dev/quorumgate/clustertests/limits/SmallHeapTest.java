@@ -28,7 +28,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: all that can grow fits into a small heap together. Method: three members in 256 MiB each get everything at once. */
+/**
+ * Goal: all growing data structures and buffers fit into a small heap together.
+ *
+ * <p>Method: three members with 256 MiB each receive all kinds of load at once.
+ */
 @ClusterTest
 @Tag("long")
 class SmallHeapTest {
@@ -81,7 +85,10 @@ class SmallHeapTest {
         assertThat(cluster.cli().run("doctor", "--all").out()).contains("estimated usage: ", "OTLP senders");
     }
 
-    /** The leader has the usual heap, so only the report of the small member can limit the tables. */
+    /**
+     * The leader has the default heap, so only the heap size that the small member reports can limit the replicated
+     * tables.
+     */
     @Test
     void tablesFitTheSmallestMemberAndGiveWayBeforePushesAreRefused(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
@@ -147,7 +154,10 @@ class SmallHeapTest {
                 .value("quorumgate_heap_share_bytes{instance=\"" + node.name() + "\",part=\"trash\"}");
     }
 
-    /** Sends more than the shares of the smallest node hold, which is the last one. */
+    /**
+     * Sends more idempotency keys, OTLP senders and deleted groups than fit into the heap budgets of n3, the smallest
+     * node.
+     */
     private static void fillTables(TestRun run, TestCluster cluster) throws Exception {
         List<InetSocketAddress> nodes = Midnight.addresses(cluster.all());
         for (int round = 1; round <= 4; round++) {
@@ -179,7 +189,10 @@ class SmallHeapTest {
                 .value("quorumgate_heap_used_bytes{instance=\"" + node.name() + "\",part=\"" + part + "\"}");
     }
 
-    /** Each connection sends two requests, because Jetty would begin a cache of headers with the second. */
+    /**
+     * Opens keep-alive connections, and sends two requests on each, because Jetty would allocate a header cache on the
+     * second request.
+     */
     private static List<Socket> keepConnections(TestRun run, List<InetSocketAddress> nodes, int count)
             throws IOException {
         List<Socket> kept = new ArrayList<>();

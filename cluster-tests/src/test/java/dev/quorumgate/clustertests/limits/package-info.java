@@ -1,4 +1,4 @@
-/** Large pushes, large commands and full heaps. */
+/** Cluster tests for large pushes, large commands and full heaps. */
 @NullMarked
 package dev.quorumgate.clustertests.limits;
 

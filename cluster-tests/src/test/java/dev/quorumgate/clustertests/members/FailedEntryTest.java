@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: after a bug of the state machine has stopped all nodes, the procedure of the manual brings the data back, and says what
- * it left out.
+ * Goal: after a state machine bug has stopped all nodes, the manual's recovery procedure restores the data and reports
+ * the skipped commands.
  *
  * <p>Method: the nodes and {@code recover} run a {@link FaultyBuild}, before and after the recovery.
  */
@@ -220,7 +220,7 @@ class FailedEntryTest {
                         .doesNotContain(series("other")));
     }
 
-    /** Runs a command of the procedure, with the paths and addresses of a node. */
+    /** Runs a command from the manual's recovery procedure, substituting the paths and addresses of the given node. */
     private static Cli.Result runFromTheManual(String command, FaultyBuild build, TestCluster cluster, ClusterNode node)
             throws Exception {
         String procedure = Files.readString(Build.root().resolve("docs/operating/recovery.md"))

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the first node of a cluster does not accept pushes into a new, empty cluster when it has lost its disk and is
- * started with the flags of its first start.
+ * Goal: if a cluster's first node loses its disk and restarts with its original flags, it does not accept pushes into a
+ * new, empty cluster.
  *
- * <p>Method: it loses its directory, is started again, and gets a push as soon as it listens.
+ * <p>Method: the node restarts with an empty data directory, and receives a push as soon as it listens.
  */
 @ClusterTest
 class LostDiskOfTheFirstNodeTest {
@@ -53,7 +53,7 @@ class LostDiskOfTheFirstNodeTest {
         assertThat(again.gateway.scrapePushed().text()).contains("saved{");
     }
 
-    /** One of two voters is no majority, so no leader could ask for the other one. */
+    /** One of two voters is not a quorum, so there is no leader to contact the node that lost its disk. */
     @Test
     void refusesPushesWhenTheOthersHaveNoLeader(TestRun run) throws Exception {
         Node first = Node.alone(run, "n1");
@@ -97,7 +97,7 @@ class LostDiskOfTheFirstNodeTest {
             Waiting.until(name + " is ready", gateway::isReady);
         }
 
-        /** What the command line says while this node is given a vote. */
+        /** Adds this node as a voter through the given member, and returns the CLI's standard error output. */
         String isAddedBy(Node member) throws Exception {
             Cli.Result added = Cli.of(run, List.of(member.address.admin()))
                     .require("member", "add", address.member(name), "--promote", "--wait=30s", "--timeout=60s");
@@ -105,7 +105,7 @@ class LostDiskOfTheFirstNodeTest {
             return added.err();
         }
 
-        /** The same command line, and another directory. */
+        /** Kills this node, and returns an unstarted node with the same flags and an empty data directory. */
         Node withoutItsData(TestRun test, String label) throws Exception {
             process.kill();
             return of(test, name, label, address, List.of());

@@ -20,10 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a node that began alone and grew into a cluster never leads a second one because it has lost its list of members. If
- * two nodes lead anyway, nothing calls that healthy.
+ * Goal: a node that was bootstrapped alone and later gained peers never leads a second cluster after losing its member
+ * list. If there are two leaders anyway, all health checks fail.
  *
- * <p>Method: pushes until the log with the members is deleted, then changes the files of the first node as a full disk does.
+ * <p>Method: the test pushes until the log segments with the member list are purged, and then corrupts the first node's
+ * files as a full disk would.
  */
 @ClusterTest
 @Tag("long")
@@ -79,7 +80,7 @@ class LostMembersTest {
         assertThat(only.gateway().scrapePushed().text()).contains("job=\"filler\"");
     }
 
-    /** Only a person can bring that about, by putting old files back. */
+    /** Two leaders can arise only if an operator restores outdated files. */
     @Test
     void twoLeadersAreNotHealthy(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
@@ -92,7 +93,7 @@ class LostMembersTest {
         Files.delete(file(first, COPY));
         Files.write(file(first, MEMBERS), alone);
 
-        // It would follow a leader that reached it before its own election.
+        // The first node would follow a leader that reached it before it elected itself.
         network.isolate(first);
         first.start();
         Waiting.until("the first node leads", first.gateway()::isLeader);
@@ -148,7 +149,10 @@ class LostMembersTest {
         cluster.awaitAllReady();
     }
 
-    /** Pushes until all segments that the node has now are deleted. */
+    /**
+     * Pushes until all of the node's current log segments, and with them the member list entries, are purged. Then
+     * kills the node.
+     */
     private static void killWithoutMembersInItsLog(ClusterNode node) throws Exception {
         long now = Long.parseLong(node.gateway().scrapePushed().header("Quorumgate-Applied-Index"));
         String body = "m{padding=\"" + "x".repeat(30_000) + "\"} 1\n";
@@ -164,7 +168,7 @@ class LostMembersTest {
         node.kill();
     }
 
-    /** As an earlier version left the directory, which kept no copy. */
+    /** Truncates the member list file and deletes its copy, which older versions did not keep. */
     private static void loseMembers(ClusterNode node) throws Exception {
         Files.delete(file(node, COPY));
         Files.write(file(node, MEMBERS), new byte[0]);

@@ -33,10 +33,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Goal: members can be added, moved and removed during pushes and scrapes. No push to a remaining node fails, no scrape is
- * wrong, a removed node logs the reason, and changes that would cost the majority are refused.
+ * Goal: members can be added, moved and removed during pushes and scrapes. No push to a remaining node fails, all
+ * scrapes are linearizable, a removed node logs the reason, and changes that endanger the quorum are rejected.
  *
- * <p>Method: real nodes, changed with the command line, under a load of clients that never retry.
+ * <p>Method: the CLI changes the membership of real nodes, under load from clients that never retry.
  */
 @ClusterTest
 class MembershipTest {
@@ -75,7 +75,7 @@ class MembershipTest {
         scenario.watch().add(coming);
         load.awaitMore(PUSHES_EACH_PHASE);
         assertThat(votes(cluster.leader())).containsEntry("n4", false).hasSize(4);
-        require(cluster, "member", "add", spelled(coming)); // once more: it is there
+        require(cluster, "member", "add", spelled(coming)); // adding is idempotent
         require(cluster, "member", "promote", "n4");
         load.awaitMore(PUSHES_EACH_PHASE);
 
@@ -140,7 +140,7 @@ class MembershipTest {
         ClusterNode coming = cluster.joinAt(gone.address(), run.directory("empty"), gone.name());
         coming.start();
         coming.log().awaitSaying("quorumgate member replace " + gone.name());
-        coming.log().awaitSaying("loaded the store"); // its Raft part runs
+        coming.log().awaitSaying("loaded the store"); // its Raft server is running
         requireAloneIsNoMajority(cluster, leader, others);
         Scenario scenario = Scenario.begin(run, cluster);
         PushLoad load = scenario.load(others);
@@ -154,7 +154,7 @@ class MembershipTest {
         scenario.watch().add(coming);
         load.awaitMore(PUSHES_EACH_PHASE);
 
-        // The new one's vote counts: one of the two others may go.
+        // The new member's vote counts, so the cluster tolerates the loss of another member.
         ClusterNode restarted = others.get(0);
         load.sendTo(List.of(others.get(1)));
         restarted.kill();
@@ -164,7 +164,7 @@ class MembershipTest {
         scenario.endAndCheck();
     }
 
-    /** What waits at the address of the third one is not the third one. */
+    /** Asserts that an empty node at a lost member's address does not count towards the quorum. */
     private static void requireAloneIsNoMajority(TestCluster cluster, ClusterNode leader, List<ClusterNode> both)
             throws IOException, InterruptedException {
         NodeProcess other = both.get(leader.equals(both.get(0)) ? 1 : 0).process();
@@ -246,7 +246,7 @@ class MembershipTest {
         fourth.start();
         fifth.start();
         load.awaitMore(PUSHES_EACH_PHASE);
-        adding.join(); // may have failed with the leader: then it is asked again
+        adding.join(); // may have failed with the leader; retried below
         CompletableFuture<Integer> first = addedAtLast(cli, spelled(fourth));
         CompletableFuture<Integer> second = addedAtLast(cli, spelled(fifth));
         assertThat(first.join()).isZero();
@@ -298,7 +298,7 @@ class MembershipTest {
         return cli(cluster).run(patiently(arguments));
     }
 
-    /** Through members, because a waiting node does not know the leader. */
+    /** Returns a CLI that connects only to members, because a joining node does not know the leader. */
     private static Cli cli(TestCluster cluster) {
         List<String> endpoints = new ArrayList<>();
         for (ClusterNode node : cluster.running()) {
@@ -309,7 +309,7 @@ class MembershipTest {
         return cluster.cli().with("QUORUMGATE_ENDPOINTS", String.join(",", endpoints));
     }
 
-    /** No test may depend on a quiet machine. */
+    /** Appends a long timeout to CLI arguments, so that tests also pass on a busy machine. */
     private static String[] patiently(String... arguments) {
         return Stream.concat(Arrays.stream(arguments), Stream.of("--timeout=60s"))
                 .toArray(String[]::new);
@@ -372,7 +372,7 @@ class MembershipTest {
         return require(cluster, "status", "-o", "json").json().get("cluster_id").getAsString();
     }
 
-    /** Who belongs to the cluster, and whether each votes. */
+    /** Maps each member name to true for a voter, or false for a non-voter. */
     private static Map<String, Boolean> votes(ClusterNode asked) throws IOException, InterruptedException {
         Map<String, Boolean> votes = new TreeMap<>();
         for (JsonElement member : members(asked)) {

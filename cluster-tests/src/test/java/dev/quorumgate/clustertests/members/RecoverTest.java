@@ -24,9 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: when two of three members are lost for good, the third one's directory becomes a new cluster that holds what the plan said.
+ * Goal: when two of three members are permanently lost, the survivor's data directory becomes a new cluster with the
+ * data that {@code recover plan} reported.
  *
- * <p>Method: kill -9 of all three under load, two directories deleted; the verbs of the CLI, as an operator would type them.
+ * <p>Method: the test kills all three nodes under load, deletes two data directories, and runs the CLI commands as an
+ * operator would.
  */
 @Tag("long")
 @ClusterTest
@@ -105,7 +107,7 @@ class RecoverTest {
         assertThat(last.gateway().scrapePushed().text()).isEqualTo(before);
         assertThat(last.gateway().push("/job/b", "m 2\n").status()).isEqualTo(200);
 
-        // Their majority of two returns, and continues without the member that has left.
+        // The other two members return, form a quorum, and continue without the recovered node.
         ClusterNode dead = cluster.node("n1");
         dead.start();
         cluster.node("n2").start();
@@ -114,7 +116,7 @@ class RecoverTest {
         assertThat(last.gateway().scrapePushed().text()).contains("job=\"b\"");
     }
 
-    /** Its separate cluster would accept pushes that the others never get. */
+    /** A second cluster would accept pushes that the original cluster never receives. */
     @Test
     void refusesASecondClusterBesideAWorkingOne(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
@@ -176,7 +178,7 @@ class RecoverTest {
         assertThat(asked.err()).contains("the cluster is running: n1 answers; n2 answers");
     }
 
-    /** As when the machines of the others came back with new disks, and started their nodes. */
+    /** Simulates two members whose machines came back with new disks and started their nodes. */
     @Tag("long")
     @Test
     void refusesEmptyDirectoriesInPlaceOfFormerMembers(TestRun run) throws Exception {
@@ -246,7 +248,7 @@ class RecoverTest {
                 .toArray(String[]::new));
     }
 
-    /** All die under load, and two of them with their disks. */
+    /** Kills all nodes under load, and deletes the data directories of n1 and n2. */
     private static void loseAllButOne(TestRun run, TestCluster cluster) throws Exception {
         Scenario scenario = Scenario.begin(run, cluster);
         PushLoad load = scenario.recklessLoad(cluster.all());

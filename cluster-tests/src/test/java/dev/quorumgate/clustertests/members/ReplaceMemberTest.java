@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: failures during a replacement lose no acknowledged push, and the same command finishes the work.
+ * Goal: failures during a member replacement lose no acknowledged push, and rerunning the command completes the
+ * replacement.
  *
- * <p>Method: the leader is killed, or the network is partitioned, as soon as a log shows a certain step, under a load whose
- * acknowledged pushes are checked at the end. That would reveal two majorities, because one of them would lose its
- * acknowledged pushes.
+ * <p>Method: under load, the test kills the leader or partitions the network as soon as a given step is logged. A final
+ * check of all acknowledged pushes would reveal a split brain, because one side would lose its pushes.
  */
 @ClusterTest
 class ReplaceMemberTest {
@@ -61,7 +61,10 @@ class ReplaceMemberTest {
         scenario.endAndCheck();
     }
 
-    /** The old member has to go first then, and nothing but the command says that the new one is to have its vote. */
+    /**
+     * When the name is reused, the old member is removed first, so only the rerun command indicates that the new member
+     * should become a voter.
+     */
     @Tag("long")
     @Test
     void repeatingTheCommandFinishesAReplacementWithTheSameName(TestRun run) throws Exception {
@@ -99,7 +102,7 @@ class ReplaceMemberTest {
             CompletableFuture<Cli.Result> replacing = replace(cluster, old, coming);
             Optional<ClusterNode> found = whoSays(step, cluster, replacing);
             if (found.isEmpty()) {
-                break; // the side of the majority has finished it while the network was cut before
+                break; // completed by the majority in an earlier partition
             }
             ClusterNode leader = found.get();
             List<ClusterNode> half = List.of(
@@ -111,7 +114,7 @@ class ReplaceMemberTest {
                     }
                 }
             }
-            replacing.join(); // gives up, or succeeds on the side of the majority
+            replacing.join(); // times out, or succeeds on the majority side
             int leaders = 0;
             for (ClusterNode node : cluster.running()) {
                 leaders += node.gateway().isLeader() ? 1 : 0;
@@ -132,21 +135,27 @@ class ReplaceMemberTest {
         return coming;
     }
 
-    /** Kills the node that has made a step, has it come back, and checks that the command says what to do. */
+    /**
+     * Starts a replacement, and kills and restarts the leader once it logs the given step. Asserts that an interrupted
+     * command advises a rerun.
+     */
     private static void killLeaderAfter(String step, TestCluster cluster, ClusterNode old, ClusterNode coming)
             throws Exception {
         CompletableFuture<Cli.Result> replacing = replace(cluster, old, coming);
         ClusterNode leader = whoSays(step, cluster, replacing).orElseThrow();
         leader.kill();
         Cli.Result broken = replacing.join();
-        if (broken.exitCode() != 0) { // else the last step was quicker than the signal
+        if (broken.exitCode() != 0) { // the last step may complete before the kill
             assertThat(broken.err()).contains("run the same command again");
         }
         leader.start();
         TestCluster.awaitReady(leader);
     }
 
-    /** The node that says in its log that the members were changed so; empty if there was nothing left to change. */
+    /**
+     * Waits for a node to log the given replacement step, and returns the node. Returns empty if the command succeeds
+     * without that step.
+     */
     private static Optional<ClusterNode> whoSays(
             String step, TestCluster cluster, CompletableFuture<Cli.Result> replacing) {
         List<ClusterNode> found = new ArrayList<>();
@@ -167,7 +176,7 @@ class ReplaceMemberTest {
         return line.contains(step) && (step.equals(BEGINNING) || line.contains("changed the members"));
     }
 
-    /** A leader that dies now and then, or has just been elected, is no reason to give up. */
+    /** Retries {@code member replace} until it succeeds, because it can fail during or just after a leader change. */
     private static Cli.Result replacedAtLast(TestCluster cluster, ClusterNode old, ClusterNode coming) {
         Cli.Result result = replace(cluster, old, coming).join();
         for (int i = 1; i < TRIES && result.exitCode() != 0; i++) {
@@ -197,7 +206,10 @@ class ReplaceMemberTest {
                 task -> new Thread(task).start());
     }
 
-    /** Finds a member to ask, though the node that comes is named first and does not know the leader yet. */
+    /**
+     * Returns a CLI whose first endpoint is the joining node. That node does not know the leader yet, so the CLI has to
+     * fall back to a member.
+     */
     private static Cli members(TestCluster cluster, ClusterNode coming) {
         return cluster.cli()
                 .with(

@@ -1,4 +1,4 @@
-/** Members that are added, replaced, removed or lost for good. */
+/** Cluster tests for adding, replacing and removing members, and for recovery after members are permanently lost. */
 @NullMarked
 package dev.quorumgate.clustertests.members;
 

@@ -8,11 +8,17 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The rules of {@code docker/monitoring/alerts.yml}, for a real Prometheus. Immutable. */
+/**
+ * The alert rules in {@code docker/monitoring/alerts.yml}, which tests adapt and load into a real Prometheus.
+ * Immutable.
+ */
 public final class AlertRules {
     private static final Path SHIPPED = Build.root().resolve("docker/monitoring/alerts.yml");
 
-    /** A time that a rule waits ({@code for}) or looks back; not the ages that it compares with, which are in seconds. */
+    /**
+     * Matches a rule's wait times ({@code for}), ranges and offsets, but not its age thresholds, which are plain
+     * numbers of seconds.
+     */
     private static final Pattern DURATION =
             Pattern.compile("(\\bfor: |\\bkeep_firing_for: |\\[|\\boffset )(\\d+)([smhd])\\b");
 
@@ -26,14 +32,14 @@ public final class AlertRules {
         return new AlertRules(Files.readString(SHIPPED));
     }
 
-    /** The same for one who lives faster: what they wait for and look back at is shorter, ages that they name are not. */
+    /** Returns a copy with all wait times, ranges and offsets divided by the factor. Age thresholds are unchanged. */
     public AlertRules fasterBy(int factor) {
         return new AlertRules(DURATION.matcher(text)
                 .replaceAll(each -> Matcher.quoteReplacement(
                         each.group(1) + millis(each.group(2), each.group(3)) / factor + "ms")));
     }
 
-    /** With a text in it exchanged, which must be there. */
+    /** Returns a copy with a substring replaced. Throws if the rules do not contain the substring. */
     public AlertRules with(String shipped, String other) {
         if (!text.contains(shipped)) {
             throw new IllegalArgumentException("no '" + shipped + "' in " + SHIPPED);

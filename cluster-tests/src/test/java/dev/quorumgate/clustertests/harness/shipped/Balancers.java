@@ -16,14 +16,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Starts HAProxy and nginx with the shipped files, on free ports of this machine. */
+/** Starts HAProxy and nginx on free local ports, with the shipped configuration files. */
 public final class Balancers {
     private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
     private static final Path NGINX = Path.of("/usr/sbin/nginx");
 
     private Balancers() {}
 
-    /** HAProxy as clients see it, and as its operator does. */
+    /** A running HAProxy process, with clients for its frontend and its metrics endpoint. */
     public record Balancer(Gateway gateway, Gateway metrics, long pid) {}
 
     public static Balancer startHaProxy(
@@ -50,7 +50,7 @@ public final class Balancers {
         return new Balancer(balancer, new Gateway(URI.create("http://" + metrics)), process.pid());
     }
 
-    /** One worker, with the limit on open files that a service usually gets. */
+    /** Starts nginx with one worker, and with the open file limit that is typical for a service. */
     public static Gateway startNginx(TestRun run, String name, List<String> nodes, UnaryOperator<String> edit)
             throws Exception {
         assumeTrue(Files.isExecutable(NGINX), "skipped: the program 'nginx' is missing");

@@ -23,12 +23,12 @@ public final class Chart {
         return helm(List.of("template", "quorumgate"), options, "");
     }
 
-    /** Renders the chart with the text of a values file. */
+    /** Renders the chart with the given YAML values. */
     public static Shell.Result template(String values) throws IOException, InterruptedException {
         return helm(List.of("template", "quorumgate"), List.of("--values=-"), values);
     }
 
-    /** Returns the notes that Helm prints after an installation with the text of a values file. */
+    /** Returns the notes that Helm prints after installing the chart with the given YAML values. */
     public static String notes(String values) throws IOException, InterruptedException {
         return helm(List.of("install", "quorumgate"), List.of("--dry-run=client", "--values=-"), values)
                 .output()

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.yaml.snakeyaml.Yaml;
 
-/** What {@code docker/compose.yaml} says, for tests that do what Docker would do. */
+/** The parsed {@code docker/compose.yaml}, for tests that run its services without Docker. */
 public final class ComposeFile {
     private final Map<String, Object> document;
 
@@ -17,7 +17,7 @@ public final class ComposeFile {
         this.document = document;
     }
 
-    /** A service: its image, its arguments, and its files and directories as {@code FROM:TO}. */
+    /** A Compose service definition. Volumes have the form {@code FROM:TO}. */
     public record Service(
             String name, String image, List<String> command, Map<String, String> environment, List<String> volumes) {}
 
@@ -29,12 +29,12 @@ public final class ComposeFile {
         return Build.root().resolve("docker/compose.yaml");
     }
 
-    /** As JSON would have it: for a schema. */
+    /** Returns the whole file as nested maps and lists, for JSON schema validation. */
     public Map<String, Object> document() {
         return document;
     }
 
-    /** In the order of the file. */
+    /** Returns the services by name, in file order. */
     public Map<String, Service> services() {
         Map<String, Service> services = new LinkedHashMap<>();
         map(document, "services").forEach((name, each) -> services.put(name, service(name, asMap(each))));

@@ -25,21 +25,24 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * The services of {@code docker/compose.yaml} as processes of this machine: each in a network namespace that knows the others by the
- * names of their services, and told what the file says. Balancers and Prometheus are those of Debian, on the files beside it.
+ * Runs the services of {@code docker/compose.yaml} as local processes, configured as in that file. Each service has its
+ * own network namespace, and resolves the others by service name. The load balancers and Prometheus are Debian's
+ * builds, with the configuration files in {@code docker}.
  */
 public final class ComposedCluster {
     private static final Path FILES = ComposeFile.path().resolveSibling("");
     private static final String NODE_IMAGE = "quorumgate";
-    /** The machine of nginx, which is not in that file. */
+    /** The host name for nginx, which is not a service in the Compose file. */
     private static final String NGINX = "nginx";
 
     private static final String BALANCER = "balancer";
-    /** Stands for a node's name. */
+    /** The placeholder for the node name in environment variable values. */
     public static final String NODE = "NODE";
 
     private static final String NODE_ID = "--cluster.node-id=";
-    /** Below that directory, as docker/prometheus.yml has it. */
+    /**
+     * The alert rules path, relative to the Prometheus configuration directory, as in {@code docker/prometheus.yml}.
+     */
     private static final String ALERTS = "monitoring/alerts.yml";
 
     private static final String ETC_PROMETHEUS = "/etc/prometheus/";
@@ -77,7 +80,7 @@ public final class ComposedCluster {
                         .toList());
     }
 
-    /** Starts the nodes, and waits until they are ready; skips the test where that cannot be done. */
+    /** Starts the nodes, and waits until they are ready. Skips the test if network namespaces are unavailable. */
     public static ComposedCluster start(TestRun run) throws IOException, InterruptedException {
         ComposedCluster compose = create(run, Program.QUORUMGATE, Map.of());
         compose.startNodes();
@@ -85,9 +88,10 @@ public final class ComposedCluster {
     }
 
     /**
-     * The nodes, none of them started; skips the test where that cannot be done.
+     * Creates the nodes without starting them. Skips the test if network namespaces are unavailable.
      *
-     * @param own environment of each node, beside or instead of what the file says; {@link #NODE} in it is the node's name
+     * @param own environment variables for each node, which extend or override the Compose file; {@link #NODE} in a
+     *     value is replaced by the node name
      */
     public static ComposedCluster create(TestRun run, Program program, Map<String, String> own)
             throws IOException, InterruptedException {
@@ -116,8 +120,10 @@ public final class ComposedCluster {
     }
 
     /**
-     * @param label names the process and its log
-     * @param flags are added to those of the file
+     * Creates the node for a service, without starting it.
+     *
+     * @param label the name of the process and its log
+     * @param flags flags to append to the command line from the Compose file
      */
     private ClusterNode node(
             ComposeFile.Service service,
@@ -131,22 +137,25 @@ public final class ComposedCluster {
         command.add("env");
         environment.forEach((variable, value) -> command.add(variable + "=" + value));
         own.forEach((variable, value) -> command.add(variable + "=" + value.replace(NODE, nameOf(service))));
-        // The image says so.
+        // The Docker image sets this variable.
         command.add("QUORUMGATE_STORAGE_PATH=" + storage);
         command.addAll(program.command(run.temporary(label)));
-        command.addAll(service.command().subList(1, service.command().size())); // without the verb
+        command.addAll(service.command().subList(1, service.command().size())); // skip the subcommand
         command.addAll(flags);
         NodeProcess process = run.process(label, command);
         return new ClusterNode(nameOf(service), process, address, new Gateway(address.httpUri()), storage);
     }
 
-    /** A node that is down, on its data with another version of the program; not started yet. */
+    /** Replaces a stopped node with a node that runs another version on the same data. Does not start the new node. */
     public ClusterNode upgraded(ClusterNode old, Program version) {
         ComposeFile.Service service = serviceOf(old);
         return exchanged(old, node(service, label(old), old.storage(), version, service.environment(), List.of()));
     }
 
-    /** A replacement for a node that is down and has lost its data. It will wait to be added; not started yet. */
+    /**
+     * Replaces a stopped node with an empty node that will wait to be added to the cluster. Does not start the new
+     * node.
+     */
     public ClusterNode replacement(ClusterNode old) {
         ComposeFile.Service service = serviceOf(old);
         Map<String, String> environment = new LinkedHashMap<>(service.environment());
@@ -160,22 +169,25 @@ public final class ComposedCluster {
         return exchanged(old, node(service, label, run.directory(label), Program.QUORUMGATE, environment, flags));
     }
 
-    /** A node as {@code member replace} calls it: {@code n1=quorumgate-1:9191:9192}. */
+    /** Formats a node as an argument for {@code member replace}, such as {@code n1=quorumgate-1:9191:9192}. */
     public String spelled(ClusterNode node) {
         return node.name() + "=" + serviceOf(node).name() + ":9191:9192";
     }
 
-    /** All of its members, as in {@code --cluster.initial-members}. */
+    /** Returns the member list in the syntax of {@code --cluster.initial-members}. */
     public String members() {
         return cluster.all().stream().map(this::spelled).collect(Collectors.joining(","));
     }
 
-    /** The name by which the others, and Prometheus, know the machine of a node. */
+    /** Returns the host name at which Prometheus and the other nodes reach a node. */
     public String host(ClusterNode node) {
         return serviceOf(node).name();
     }
 
-    /** From now on nothing comes from other nodes to this one, or from it to them; balancer and Prometheus reach it. */
+    /**
+     * Partitions a node from all other nodes, in both directions. The load balancer and Prometheus can still reach the
+     * node.
+     */
     public void cutOff(ClusterNode node) throws IOException, InterruptedException {
         for (ClusterNode other : cluster.except(node)) {
             network.cut(host(node), host(other));
@@ -183,7 +195,7 @@ public final class ComposedCluster {
         }
     }
 
-    /** Ends what {@link #cutOff} began. */
+    /** Removes the network partitions that {@link #cutOff} created. */
     public void heal() throws IOException, InterruptedException {
         network.heal();
     }
@@ -209,12 +221,11 @@ public final class ComposedCluster {
         return node.name() + "-" + number;
     }
 
-    /** Its nodes. */
     public TestCluster cluster() {
         return cluster;
     }
 
-    /** Starts HAProxy with {@code docker/haproxy.cfg}; gives it as clients see it. */
+    /** Starts HAProxy with {@code docker/haproxy.cfg}, and returns a client for it. */
     public Gateway startHaProxy() throws IOException, InterruptedException {
         return startBalancer(
                 BALANCER,
@@ -223,7 +234,7 @@ public final class ComposedCluster {
                 List.of("-db", "-f", FILES + "/haproxy.cfg"));
     }
 
-    /** Starts nginx with {@code docker/nginx.conf}; gives it as clients see it. */
+    /** Starts nginx with {@code docker/nginx.conf}, and returns a client for it. */
     public Gateway startNginx() throws IOException, InterruptedException {
         Path directory = run.directory("nginx");
         return startBalancer(
@@ -242,7 +253,7 @@ public final class ComposedCluster {
     private Gateway startBalancer(
             String machine, Map<String, String> environment, String program, List<String> arguments)
             throws IOException, InterruptedException {
-        // Where Debian puts them; not in the path of everybody.
+        // Debian installs both balancers here, which is not on every user's PATH.
         Path executable = Path.of("/usr/sbin", program);
         assumeTrue(Files.isExecutable(executable), "skipped: the program '" + program + "' is missing");
         List<String> command = new ArrayList<>(network.commandPrefix(machine));
@@ -258,14 +269,14 @@ public final class ComposedCluster {
     }
 
     /**
-     * Starts Prometheus with the files that the service is given, where it is given them; but it scrapes, and looks at its rules,
-     * every few seconds. That is also how long a scrape may take, and one that comes while a leader is elected takes that long.
+     * Starts Prometheus with the files that the Compose service mounts, but with 5 s scrape and evaluation intervals.
+     * The interval also limits the scrape duration, and a scrape during a leader election needs that much time.
      */
     public Prometheus startPrometheus() throws IOException, InterruptedException {
         return startPrometheus("5s", AlertRules.shipped());
     }
 
-    /** The same, with another time for "every few seconds", and with alerts that are perhaps faster, too. */
+    /** Starts Prometheus with the given alert rules, and the given scrape and evaluation interval. */
     public Prometheus startPrometheus(String interval, AlertRules alerts) throws IOException, InterruptedException {
         Path etc = run.directory("prometheus");
         ComposeFile.Service service = Objects.requireNonNull(services.get("prometheus"));

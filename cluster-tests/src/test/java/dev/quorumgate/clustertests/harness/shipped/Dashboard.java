@@ -26,18 +26,18 @@ public record Dashboard(JsonObject json) {
         return new Dashboard(JsonParser.parseString(Files.readString(FILE)).getAsJsonObject());
     }
 
-    /** The same panels with this value for {@code $__rate_interval}. */
+    /** Returns a copy of the dashboard with {@code $__rate_interval} replaced by the given interval. */
     public Dashboard withRateInterval(String interval) {
         return new Dashboard(JsonParser.parseString(json.toString().replace("$__rate_interval", interval))
                 .getAsJsonObject());
     }
 
-    /** All panels, including the rows. */
+    /** Returns all panels, including row panels. */
     public List<JsonObject> panels() {
         return stream(json.getAsJsonArray("panels")).toList();
     }
 
-    /** The queries of each panel by its title, with values for the variables. */
+    /** Returns the queries by panel title, with the dashboard variables substituted. */
     public Map<String, List<String>> queries() {
         Map<String, List<String>> queries = new TreeMap<>();
         for (JsonObject panel : panels()) {
@@ -56,7 +56,7 @@ public record Dashboard(JsonObject json) {
         return queries;
     }
 
-    /** Runs all queries. Returns the titles of the panels with a query that gives no number. */
+    /** Runs all queries, and returns the titles of the panels in which some query returns no finite value. */
     public List<String> emptyPanels(Prometheus prometheus) {
         return queries().entrySet().stream()
                 .filter(panel -> panel.getValue().stream()
@@ -66,7 +66,10 @@ public record Dashboard(JsonObject json) {
                 .toList();
     }
 
-    /** Returns a line for each stat with its colour, and for each row of a table, as Grafana's library formats them. */
+    /**
+     * Renders the panels as text with Grafana's library: one line for each stat panel, with its colour, and one for
+     * each table row.
+     */
     public String shown(Prometheus prometheus) throws IOException, InterruptedException {
         Map<String, List<Prometheus.Series>> responses = new TreeMap<>();
         queries()
@@ -87,12 +90,12 @@ public record Dashboard(JsonObject json) {
                 .output();
     }
 
-    /** The number in a panel that has one. */
+    /** Queries the value of a single-value panel. Returns NaN if there is no data. */
     public double value(Prometheus prometheus, String title) {
         return values(prometheus, title, "").getOrDefault("", Double.NaN);
     }
 
-    /** The numbers of the first query of a panel, by the value of a label. */
+    /** Runs a panel's first query, and returns the results keyed by the value of the given label. */
     public Map<String, Double> values(Prometheus prometheus, String title, String label) {
         Map<String, Double> values = new TreeMap<>();
         String query = Objects.requireNonNull(queries().get(title), title).get(0);

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Makes Debian packages with {@code scripts/package}, and keeps them for further tests. */
+/** Builds Debian packages with {@code scripts/package}, and caches them for later tests. */
 public final class DebianPackage {
     private static final Duration BUILDING_MAX = Duration.ofMinutes(15);
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The command lines of documents in Markdown, by the headings that they stand under. Immutable. */
+/** The shell commands in Markdown pages of the manual, grouped by section heading. Immutable. */
 public final class Guide {
     private static final Pattern COMMENT = Pattern.compile("\\s+# .*$");
     private static final String HERE_DOCUMENT = "<<END";
@@ -24,7 +24,8 @@ public final class Guide {
     }
 
     /**
-     * Reads indented blocks, one command per line, with continuations after {@code \} and here-documents up to END. It skips comments and fenced blocks.
+     * Parses the indented code blocks of the documents, one command per line. Supports {@code \} continuations and
+     * here-documents terminated by END. Skips comments and fenced blocks.
      */
     public static Guide read(Path... documents) {
         Map<String, List<String>> commands = new LinkedHashMap<>();
@@ -59,7 +60,7 @@ public final class Guide {
         }
     }
 
-    /** Adds a line to a command, and returns whether that is complete. */
+    /** Appends a line to a command, and returns true if the command is now complete. */
     private static boolean append(String line, StringBuilder command) {
         if (command.indexOf(HERE_DOCUMENT) >= 0) {
             command.append('\n').append(line);
@@ -77,17 +78,17 @@ public final class Guide {
                 .split("# " + Pattern.quote(heading) + "\n", 2)[1];
     }
 
-    /** Returns the first fenced block in this language after a heading. */
+    /** Returns the first fenced code block in the given language after a heading. */
     public static String block(String page, String heading, String language) throws IOException {
         return textAfter(page, heading).split("```" + language + "\n", 2)[1].split("```", 2)[0];
     }
 
-    /** Headings of sections that have commands, in order. */
+    /** Returns the headings of the sections that contain commands, in document order. */
     public List<String> sections() {
         return List.copyOf(commands.keySet());
     }
 
-    /** The commands of one section, in order. */
+    /** Returns the commands of a section, in document order. */
     public List<String> commands(String section) {
         List<String> found = commands.get(section);
         if (found == null) {

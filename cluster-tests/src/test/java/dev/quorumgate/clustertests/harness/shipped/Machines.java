@@ -33,7 +33,7 @@ public final class Machines {
     public static final String BALANCER = "balancer1";
     public static final String SECOND_BALANCER = "balancer2";
 
-    /** The name under which clients reach the balancers. */
+    /** The host name at which clients reach the load balancers. */
     public static final String GATEWAY = "gateway";
 
     private static final List<String> HOSTS = List.of("host1", "host2", "host3", "host4", "host5");
@@ -53,7 +53,7 @@ public final class Machines {
         this.network = network;
     }
 
-    /** Makes them until the test ends. Skips the test where that cannot be done. */
+    /** Creates machines that exist until the test ends. Skips the test if the host cannot run them. */
     public static Machines create(TestRun run) throws IOException, InterruptedException {
         Machines machines = new Machines(run, NamespaceNetwork.create(run));
         Shell.Result image = Shell.run(List.of(SCRIPT, "image"), IMAGE_MAX);
@@ -70,7 +70,10 @@ public final class Machines {
                 .toList();
     }
 
-    /** Runs a line of shell as alice, to its end. An {@code export} holds for the later lines on that machine. */
+    /**
+     * Runs a shell command as the user alice, and waits for it to exit. An {@code export} applies to later commands on
+     * the same machine.
+     */
     public Shell.Result run(String host, String line) throws IOException, InterruptedException {
         boot(host);
         if (line.startsWith("export ")) {
@@ -79,7 +82,10 @@ public final class Machines {
         return Shell.run(typed(host, line));
     }
 
-    /** Runs a line that must succeed, and returns its output. The file {@code transcript} beside the logs has both. */
+    /**
+     * Runs a shell command, asserts that it succeeds, and returns its output. Logs the command and the output to the
+     * {@code transcript} file in the log directory.
+     */
     public String require(String host, String line) throws IOException, InterruptedException {
         Shell.Result result = run(host, line);
         run.log("transcript", host + "$ " + line + "\n" + result.output());
@@ -89,12 +95,12 @@ public final class Machines {
         return result.output();
     }
 
-    /** Starts a line that keeps running, as in a terminal. */
+    /** Starts a long-running shell command, without waiting for it to exit. */
     public NodeProcess start(String host, String line) throws IOException {
         return started(host + "-terminal", typed(host, "exec " + line));
     }
 
-    /** Copies a file to the home directory of alice. */
+    /** Copies a file to the home directory of the user alice. */
     public void upload(Path file, String host) throws IOException, InterruptedException {
         boot(host);
         List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" < \"$0\"", file.toString()));
@@ -102,7 +108,10 @@ public final class Machines {
         Shell.require(command);
     }
 
-    /** Boots machines that are only used over the network at first. */
+    /**
+     * Boots the machines that are not running yet. Tests need this only for machines that are first accessed over the
+     * network.
+     */
     public void boot(String... hosts) throws IOException, InterruptedException {
         List<String> off =
                 Stream.of(hosts).filter(host -> !running.containsKey(host)).toList();
@@ -110,7 +119,7 @@ public final class Machines {
             NodeProcess machine =
                     started(host + "-console", List.of(SCRIPT, "boot", directory(host), network.namespace(host)));
             running.put(host, machine);
-            run.atEnd(machine::stop); // unlike a kill, this removes its control group
+            run.atEnd(machine::stop); // unlike a kill, removes the cgroup
         }
         for (String host : off) {
             Waiting.until(
@@ -123,20 +132,20 @@ public final class Machines {
         }
     }
 
-    /** Makes {@link #logs} forget what the nodes of a machine have logged so far. */
+    /** Starts a new capture of a machine's journal, so that {@link #logs} omits earlier lines. */
     public void beginLog(String host) throws IOException {
         String follow = "exec journalctl -f -n 0 -o cat -u quorumgate -u keepalived";
         journals.put(host, started(host, as("root", host, follow)).log());
     }
 
-    /** Pulls the plug of a machine, and destroys its disk. It is a new Debian when it is used again. */
+    /** Powers off a machine and deletes its disk. The next use boots a fresh Debian installation. */
     public void lose(String host) throws InterruptedException {
         Objects.requireNonNull(running.remove(host)).stop();
         journals.remove(host);
         Directories.delete(Path.of(directory(host)));
     }
 
-    /** The logs of the nodes. */
+    /** Returns the captured journal of each running machine. */
     public List<NodeLog> logs() {
         return List.copyOf(journals.values());
     }
@@ -145,17 +154,23 @@ public final class Machines {
         return network.address(host).host();
     }
 
-    /** Port 9091 of a machine, for a client without TLS. */
+    /** Returns a plain HTTP client for port 9091 of a machine. */
     public Gateway plain(String host) {
         return new Gateway(network.address(host).httpUri());
     }
 
-    /** Port 9091 of a machine or of {@link #GATEWAY}, for a client with the manual's password for {@code batch}. */
+    /**
+     * Returns an HTTPS client for port 9091 of a machine or {@link #GATEWAY}, authenticated as the manual's
+     * {@code batch} user.
+     */
     public Gateway gateway(String host) {
         return client(host, "batch:BATCH_PASSWORD");
     }
 
-    /** The same for the user {@code prometheus}. */
+    /**
+     * Returns an HTTPS client for port 9091 of a machine or {@link #GATEWAY}, authenticated as the manual's
+     * {@code prometheus} user.
+     */
     public Gateway scraper(String host) {
         return client(host, "prometheus:PROMETHEUS_PASSWORD");
     }
@@ -170,7 +185,7 @@ public final class Machines {
         Waiting.until(host + " is ready", gateway::isReady);
     }
 
-    /** Lets {@link #GATEWAY} resolve to an address that no machine has yet, and returns it. */
+    /** Points the host name {@link #GATEWAY} at an unassigned IP address, and returns the address. */
     public String moveGatewayToFreeAddress() throws IOException, InterruptedException {
         gatewayAddress = address(BALANCER).replaceFirst("\\d+$", "250");
         for (String host : running.keySet()) {
@@ -179,7 +194,7 @@ public final class Machines {
         return gatewayAddress;
     }
 
-    /** Cuts the paths between a machine and the others of these. */
+    /** Partitions a machine from the other listed machines, in both directions. */
     public void isolate(String host, List<String> among) throws IOException, InterruptedException {
         for (String other : among) {
             if (!other.equals(host)) {
@@ -211,7 +226,10 @@ public final class Machines {
         return List.of(SCRIPT, "run", directory(host), user, line);
     }
 
-    /** As on Debian, a machine's own name is a loopback address. Each host also has a second name, such as new1. */
+    /**
+     * Writes a machine's {@code /etc/hosts}. As on Debian, the local host name resolves to a loopback address. Each
+     * host also has an alias, such as {@code new1} for {@code host1}.
+     */
     private void writeHostsFile(String host) throws IOException, InterruptedException {
         StringBuilder file = new StringBuilder("127.0.0.1 localhost\n" + gatewayAddress + " " + GATEWAY + "\n");
         for (String other : names()) {

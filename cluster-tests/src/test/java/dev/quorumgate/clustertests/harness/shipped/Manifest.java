@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.Yaml;
 
-/** The objects that a manifest has Kubernetes make. */
+/** The objects defined in a Kubernetes manifest. */
 public record Manifest(List<JsonObject> objects) {
     private static final Gson GSON = new Gson()
             .newBuilder()
@@ -45,7 +45,7 @@ public record Manifest(List<JsonObject> objects) {
                 .toList();
     }
 
-    /** The objects with pods, by name. */
+    /** Returns the StatefulSet, Deployment or DaemonSet with the given name. */
     public JsonObject workload(String name) {
         return of("StatefulSet", "Deployment", "DaemonSet").stream()
                 .filter(object -> name(object).equals(name))
@@ -54,9 +54,9 @@ public record Manifest(List<JsonObject> objects) {
     }
 
     /**
-     * Refuses fields that Kubernetes does not have.
+     * Validates the objects against the Kubernetes API models.
      *
-     * @throws IllegalArgumentException with the name of the field
+     * @throws IllegalArgumentException if an object has an unknown field; the message names the field
      */
     public void validate() throws IOException {
         for (JsonObject object : objects) {
@@ -72,7 +72,7 @@ public record Manifest(List<JsonObject> objects) {
                 case "ServiceAccount" -> V1ServiceAccount.validateJsonElement(object);
                 case "ServiceMonitor",
                         "PrometheusRule",
-                        "HTTPRoute" -> {} // custom resources, whose models are not here
+                        "HTTPRoute" -> {} // no models for custom resources
                 case "StatefulSet" -> V1StatefulSet.validateJsonElement(object);
                 default -> throw new IllegalArgumentException("no schema for " + kind(object));
             }
@@ -87,7 +87,7 @@ public record Manifest(List<JsonObject> objects) {
         return object.getAsJsonObject("metadata").get("name").getAsString();
     }
 
-    /** A part further down. */
+    /** Returns the nested JSON object at the given key path. */
     public static JsonObject at(JsonObject object, String... path) {
         JsonObject part = object;
         for (String key : path) {
@@ -96,7 +96,6 @@ public record Manifest(List<JsonObject> objects) {
         return part;
     }
 
-    /** The first container of a workload. */
     public static JsonObject container(JsonObject workload) {
         return at(workload, "spec", "template", "spec")
                 .getAsJsonArray("containers")
@@ -104,7 +103,7 @@ public record Manifest(List<JsonObject> objects) {
                 .getAsJsonObject();
     }
 
-    /** Environment variables that have their value in the manifest. */
+    /** Returns the environment variables of a workload's first container that have a literal value. */
     public static Map<String, String> environment(JsonObject workload) {
         return list(container(workload), "env").stream()
                 .filter(each -> each.has("value"))
@@ -113,7 +112,7 @@ public record Manifest(List<JsonObject> objects) {
                         each -> each.get("value").getAsString()));
     }
 
-    /** A list of objects; empty where there is none. */
+    /** Returns the JSON objects in an array field, or an empty list if the field is absent. */
     public static List<JsonObject> list(JsonObject parent, String key) {
         return parent.has(key)
                 ? parent.getAsJsonArray(key).asList().stream()
@@ -122,7 +121,6 @@ public record Manifest(List<JsonObject> objects) {
                 : List.of();
     }
 
-    /** Whether a selector chooses something with these labels. */
     public static boolean selects(JsonObject selector, JsonObject labels) {
         Collection<Map.Entry<String, JsonElement>> wanted = selector.entrySet();
         return wanted.stream().allMatch(each -> each.getValue().equals(labels.get(each.getKey())));

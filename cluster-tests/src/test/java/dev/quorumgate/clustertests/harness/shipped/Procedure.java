@@ -9,7 +9,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The commands of one section of the manual, which a test takes in their order. Each must succeed, and none may be left out. */
+/**
+ * The commands of one section of the manual, which a test runs in order. Each command must succeed, and none may be
+ * skipped.
+ */
 public final class Procedure {
     private final Machines machines;
     private final String section;
@@ -27,7 +30,7 @@ public final class Procedure {
         return machines.require(host, take());
     }
 
-    /** Runs all commands that are left, and returns their output. */
+    /** Runs all remaining commands, and returns their output. */
     public String rest(String host) throws IOException, InterruptedException {
         StringBuilder output = new StringBuilder();
         while (!left.isEmpty()) {
@@ -36,12 +39,12 @@ public final class Procedure {
         return output.toString();
     }
 
-    /** Returns the next command, which the caller starts, or runs on several machines. */
+    /** Removes and returns the next command, so that the caller can run it in the background or on several machines. */
     public String take() {
         return left.remove();
     }
 
-    /** Returns the next commands. */
+    /** Removes and returns the next {@code count} commands. */
     public List<String> take(int count) {
         return Stream.generate(this::take).limit(count).toList();
     }

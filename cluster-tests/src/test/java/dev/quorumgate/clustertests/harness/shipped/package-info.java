@@ -1,4 +1,4 @@
-/** Reads deployment files and guides, and runs what they describe. */
+/** Test helpers that parse and run the shipped deployment files and the commands in the manual. */
 @NullMarked
 package dev.quorumgate.clustertests.harness.shipped;
 
