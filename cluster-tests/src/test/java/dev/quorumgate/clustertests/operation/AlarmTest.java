@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: operators see problems with their solution, and can have members check again.
+ * Goal: operators see each alarm with its remedy, and can make members recheck the cause.
  *
- * <p>Method: the commands {@code alarm list} and {@code alarm clear} while the disk of a node is full, and afterwards; with
- * a changed byte in the store; and with a member whose log contains another value with a valid checksum.
+ * <p>Method: the test runs {@code alarm list} and {@code alarm clear} during and after a full disk, with a corrupt byte
+ * in the store, and with a member whose Raft log contains a different value under a valid checksum.
  */
 @ClusterTest
 class AlarmTest {
@@ -119,7 +119,7 @@ class AlarmTest {
         assertThat(cli.require("alarm", "list").out()).doesNotContain("CORRUPT");
     }
 
-    /** A node that applied the same entry otherwise, as a fault of the program or of its memory might have it. */
+    /** Simulates a node that applied a log entry differently, as a bug or faulty memory might cause. */
     @Tag("long")
     @Test
     void runbookForANodeWithDifferentData(TestRun run) throws Exception {
@@ -193,7 +193,7 @@ class AlarmTest {
         assertThat(cli.require("alarm", "list").out()).containsPattern(member + " +" + kind + " ");
     }
 
-    /** The entry of a push of {@link #VALUE}, with the next number instead. */
+    /** Returns a copy of a push's log entry in which {@link #VALUE} is incremented by 1. */
     static LogEntryProto withAnotherValue(LogEntryProto entry) {
         StateMachineLogEntryProto command = entry.getStateMachineLogEntry();
         byte[] data = command.getLogData().toByteArray();

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: on real nodes, each alert fires when its condition occurs, without others, and ends when the condition does.
+ * Goal: on real nodes, each fault fires only its own alerts, which resolve when the fault ends.
  *
- * <p>Method: the real Prometheus with the rules that are shipped, and problems that the test causes one after the other.
+ * <p>Method: a real Prometheus evaluates the shipped alert rules while the test injects one fault after another.
  */
 @ClusterTest
 @Tag("long")
@@ -43,10 +43,13 @@ class AlertsTest {
     private static final int FASTER = 15;
     private static final String INTERVAL = "1s";
     private static final int TARGETS = 4;
-    /** The longest time that an alert waits or looks back, but for QuorumgateRestarts: 15 minutes, here a minute; and some. */
+    /**
+     * The longest wait time or range of any alert except QuorumgateRestarts (15 minutes, sped up to one minute), plus a
+     * margin.
+     */
     private static final Duration LONGEST = Duration.ofSeconds(70);
 
-    /** Two checks of HAProxy, and some. */
+    /** Two HAProxy health check intervals, plus a margin. */
     private static final Duration BALANCER_NOTICES = Duration.ofSeconds(5);
 
     private static final Path OF_AN_EARLIER_DAY = Build.root().resolve("node/src/test/resources/formats/v0.1");
@@ -55,7 +58,7 @@ class AlertsTest {
 
     private static final String AT_RISK = "QuorumgateQuorumAtRisk{job=quorumgate}";
 
-    /** Nodes behind a load balancer, and a Prometheus that watches them. */
+    /** A cluster behind a load balancer, monitored by Prometheus. */
     private record Watched(ComposedCluster compose, Gateway balancer, Prometheus prometheus, long begunMillis) {
         static Watched begin(ComposedCluster compose, AlertRules rules) throws Exception {
             Gateway balancer = compose.startHaProxy();
@@ -69,14 +72,14 @@ class AlertsTest {
             return compose.cluster();
         }
 
-        /** Waits until these alerts fire and no others. */
+        /** Waits until exactly the given alerts are firing. */
         void awaitFiring(String... alerts) {
             Waiting.untilAsserted(
                     "these alerts and no others",
                     () -> assertThat(prometheus.firing()).containsExactlyInAnyOrder(alerts));
         }
 
-        /** These alerts have fired up to now, and no others. */
+        /** Asserts that exactly the given alerts have fired since monitoring started. */
         void assertFired(TestRun run, String when, String... alerts) {
             run.note("alerts that fired " + when + ": " + prometheus.firedSince(begunMillis));
             assertThat(prometheus.firedSince(begunMillis)).as("alerts %s", when).containsExactlyInAnyOrder(alerts);
@@ -137,7 +140,7 @@ class AlertsTest {
         load.awaitMore(100);
 
         ClusterNode lonely = cluster.followers().get(0);
-        load.pause(); // the outcome of a push in progress there is unknown
+        load.pause(); // an in-flight push would have an unknown outcome
         compose.cutOff(lonely);
         Waiting.until(lonely + " is not ready", () -> !lonely.gateway().isReady());
         watched.prometheus().awaitTime(BALANCER_NOTICES);
@@ -145,14 +148,15 @@ class AlertsTest {
         String cutOff = "QuorumgateNodeCutOff{instance=" + lonely.name() + ", job=quorumgate}";
         String down = "QuorumgateMemberDown{job=quorumgate, member=" + lonely.name() + "}";
         watched.awaitFiring(cutOff, down, AT_RISK);
-        // A scrape that went there before the balancer noticed is refused at last, and goes to another node.
+        // A scrape that was routed to the isolated node before the balancer noticed is eventually rejected, and retried
+        // on another node.
         String scrapes = "QuorumgateScrapesFail{job=quorumgate, result=refused}";
         Set<String> fired = watched.prometheus().firedSince(watched.begunMillis());
         run.note("alerts that fired while a node was cut off: " + fired);
         assertThat(fired).contains(cutOff, down, AT_RISK).isSubsetOf(cutOff, down, AT_RISK, scrapes);
         compose.heal();
-        // Heartbeats have a connection of their own, and TCP may take as long again as it was cut until it tries that
-        // again: the node may lose its leader once more meanwhile.
+        // Heartbeats use a separate connection, on which TCP backoff can last as long again as the partition did. The
+        // node may lose its leader once more in that time.
         watched.assertAllIsWellAgain();
         cluster.cli().require("health", "--wait=60s");
         scenario.endAndCheck();
@@ -168,7 +172,7 @@ class AlertsTest {
             node.kill();
             expected.add("QuorumgateTargetDown{instance=" + compose.host(node) + ":9091, job=quorumgate}");
         }
-        // HAProxy may close a connection without an answer if it loses its last node during a retry.
+        // HAProxy may close a connection without a response if it loses its last node during a retry.
         Waiting.until(left + " is not ready", () -> !left.gateway().isReady());
         watched.prometheus().awaitTime(BALANCER_NOTICES.multipliedBy(2));
         Dashboard dashboard = Dashboard.shipped();
@@ -179,7 +183,7 @@ class AlertsTest {
                 .as("after one push that HAProxy has tried three times")
                 .isEqualTo(before + 1);
         assertThat(dashboard.value(watched.prometheus(), "Failure tolerance")).isEqualTo(-1);
-        // A single refusal is forgotten before the last of these alerts is due.
+        // Keep sending requests: a single rejection would leave its alert's range before the slowest alert fires.
         Waiting.untilAsserted("these alerts and no others", () -> {
             assertThat(watched.balancer().push("/job/lost", "lost 1\n").status())
                     .isEqualTo(UNAVAILABLE);
@@ -247,7 +251,7 @@ class AlertsTest {
         String diverged = "QuorumgateDiverged{job=quorumgate, member=" + differing.name() + "}";
         watched.awaitFiring(corrupt, diverged);
         DamagedFiles.changeByte(table, Files.size(table) / 3);
-        cli.require("alarm", "clear", damaged.name(), "--timeout=60s"); // on a busy machine, too
+        cli.require("alarm", "clear", damaged.name(), "--timeout=60s"); // long enough for a busy machine
         watched.awaitFiring(diverged);
         watched.assertFired(run, "with damaged data", corrupt, diverged);
     }

@@ -59,7 +59,10 @@ class CipherOrderTest {
         }
     }
 
-    /** The output can end with binary HTTP/2 frames, so this keeps only the line about the cipher. */
+    /**
+     * Performs a TLS handshake with OpenSSL, and returns the output line that names the cipher. The remaining output
+     * can contain binary HTTP/2 frames.
+     */
     private static String handshake(String address, String suites) throws Exception {
         String line = "openssl s_client -alpn h2 -connect $0 -ciphersuites $1 </dev/null 2>&1 | grep -a 'Cipher is'";
         return Shell.run(List.of("sh", "-c", line, address, suites)).output();

@@ -27,11 +27,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: each command prints the same as a table, as JSON and as YAML, and its exit code is reliable.
+ * Goal: each CLI command prints the same information as a table, JSON and YAML, and returns the correct exit code.
  *
- * <p>Method: commands as processes. In each format, they run against three nodes that all cases share, or on the files of a
- * stopped node; for exit codes, against three nodes of which more and more are stopped. Other tests cover {@code
- * completion}, which has its own formats, and the exit code without a certificate.
+ * <p>Method: commands run as processes. The format tests use a shared three-node cluster, or the files of a stopped
+ * node. The exit code test stops the nodes of its own cluster one by one. Other tests cover {@code completion}, which
+ * has its own formats, and the exit code for a missing certificate.
  */
 @ClusterTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -45,12 +45,12 @@ class CliCommandsTest {
     private String storage = "";
 
     /**
-     * A command that changes nothing, or always the same.
+     * A test case: a CLI command that can be run repeatedly, and its expected output.
      *
-     * @param line the command line; capitals are replaced in each run
-     * @param table expected text in its table
-     * @param path to a fact in the other formats: keys and positions
-     * @param fact the expected value, a pattern
+     * @param line the command line, with upper-case placeholders
+     * @param table a pattern that the table output must contain
+     * @param path the path to a value in the JSON and YAML output, as slash-separated keys and array indexes
+     * @param fact a pattern that the value at the path must match
      */
     private record Command(String line, String table, String path, String fact) {
         @Override
@@ -108,7 +108,11 @@ class CliCommandsTest {
                         "STORAGE/none"));
     }
 
-    /** @param id of the cluster that the directory belongs to, whose majority is there */
+    /**
+     * Returns the test cases that operate on a stopped node's data directory.
+     *
+     * @param id the cluster ID for {@code --force}, which is needed because the directory alone forms a quorum
+     */
     private static List<Command> onADirectory(String id) {
         return List.of(
                 new Command("recover plan STORAGE", "(?s)FOLDER +NODE .*STORAGE +n1 ", "folders/0/node", "n1"),
@@ -241,7 +245,7 @@ class CliCommandsTest {
     }
 
     private static void expect(Cli cli, int code, String words, String line, String input) throws Exception {
-        // A mistake on the command line needs no time, and where time is the point the line says how much.
+        // Usage errors need no timeout, and cases that depend on a timeout set their own.
         boolean isTimed = code == 2 || line.contains("--timeout");
         Cli.Result result = cli.runWith(input, (isTimed ? line : line + " " + PATIENT).split(" "));
 
@@ -254,7 +258,7 @@ class CliCommandsTest {
         Cli.Result json = run(cli, command, with(more, "-o", "json"));
         Cli.Result yaml = run(cli, command, with(more, "--output=yaml"));
 
-        // What this machine lacks, its doctor calls an error.
+        // The doctor command exits with 1 if the test machine itself has a problem.
         Set<Integer> codes = command.line.equals("doctor") ? Set.of(0, 1) : Set.of(0);
         assertThat(List.of(table, json, yaml))
                 .allSatisfy(each -> assertThat(each.exitCode()).as("%s", each).isIn(codes));
@@ -292,7 +296,10 @@ class CliCommandsTest {
         return found.isJsonPrimitive() ? found.getAsString() : found.toString();
     }
 
-    /** The keys of a tree with the types of their values; the values themselves change with each call. */
+    /**
+     * Returns the paths of all values and arrays in a JSON tree. The values are omitted because they change between
+     * calls.
+     */
     private static Set<String> shapeOf(JsonElement tree) {
         Set<String> shape = new TreeSet<>();
         collect("", tree, shape);

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: commands reach any host that a node can have, and name a proxy that is in the way.
+ * Goal: the CLI can connect to any valid node host name, and reports a proxy that blocks the connection.
  *
- * <p>Method: a hosts file for the command's JVM, and a mock proxy that rejects everything.
+ * <p>Method: the CLI's JVM gets a custom hosts file, and a mock proxy that rejects all requests.
  */
 @ClusterTest
 @Tag("long")

@@ -33,7 +33,7 @@ class CompletionTest {
             printf '%s\\n' "${COMPREPLY[@]}"
             """;
 
-    /** Types a line into a terminal, then the tab key, and reads until the expected text appears. */
+    /** A zsh script that types a line and a tab into a pseudo-terminal, and reads until the expected text appears. */
     private static final String ZSH = """
             zmodload zsh/zpty
             zpty -b shell "TERM=dumb ZSH_DISABLE_COMPFIX=true zsh -f -i"

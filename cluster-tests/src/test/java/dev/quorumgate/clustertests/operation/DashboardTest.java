@@ -14,7 +14,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: people can read the dashboard. Method: Grafana's library formats what a Prometheus has scraped from a single node. */
+/**
+ * Goal: the Grafana dashboard displays readable values.
+ *
+ * <p>Method: Grafana's library formats the data that Prometheus has scraped from a single node.
+ */
 @ClusterTest
 @Tag("long")
 class DashboardTest {

@@ -26,10 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: {@code doctor} reports problems with their place and solution, and nothing else.
+ * Goal: {@code doctor} reports each problem with its location and remedy, and reports no false problems.
  *
- * <p>Method: a healthy cluster, then one that has lost a node; Prometheus configurations with and without mistakes. The
- * disks and limits of the test machine vary, so the test only expects that they are reported.
+ * <p>Method: the test checks a healthy cluster, a cluster that has lost a node, and valid and invalid Prometheus
+ * configurations. Disks and limits vary between test machines, so the test only expects some finding about them.
  */
 @ClusterTest
 class DoctorTest {
@@ -68,7 +68,7 @@ class DoctorTest {
                         "ok versions cluster",
                         "ok http " + http,
                         "ok scrape config jobs pushed, nodes")
-                // All on one machine, which is true here.
+                // This warning is correct: all nodes run on one machine.
                 .contains("warning addresses n1, n2, n3")
                 .noneMatch(finding -> finding.matches("error (quorum|ports|clocks|members|http|endpoints|scrape).*"))
                 .anyMatch(finding -> finding.matches("\\w+ disk n2"))
@@ -148,7 +148,7 @@ class DoctorTest {
                 .flagsOf("n1", "--web.config.file=" + config)
                 .start();
         ClusterNode withoutUsers = cluster.node("n2");
-        // The member that answers has the user.
+        // Connect to the member on which the user exists.
         Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
         String rules = "access: [{user: etl, may: admin}]\n";
 
@@ -217,7 +217,7 @@ class DoctorTest {
                 .isEqualTo(2);
     }
 
-    /** Otherwise it would be found out by the next start, which fails. */
+    /** Without this report, the operator would notice the invalid key only when the next startup fails. */
     @Tag("long")
     @Test
     void reportsACertificateThatPreventsARestart(TestRun run) throws Exception {

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the remedies in the runbooks for jobs and limits remove the problem, and leave other jobs alone.
+ * Goal: the remedies in the job and limit runbooks fix their problem without affecting other jobs.
  *
- * <p>Method: causes each problem on a real node, follows the runbook's text, and reads the series behind the alerts.
+ * <p>Method: the test causes each problem on a real node, runs the runbook's commands, and reads the series that the
+ * alerts use.
  */
 @ClusterTest
 @Tag("long")
@@ -91,7 +92,7 @@ class JobRunbooksTest {
                 .split(" "));
     }
 
-    /** Returns the first inline code of a runbook that matches the pattern. */
+    /** Returns the first inline code span in an alert's runbook that matches the pattern. */
     private static String snippet(String alert, String pattern) throws IOException {
         String runbook = Files.readString(Build.root().resolve("docs/runbooks/Quorumgate" + alert + ".md"));
         return Stream.of(runbook.split("`"))

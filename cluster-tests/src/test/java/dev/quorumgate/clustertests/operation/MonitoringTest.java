@@ -46,11 +46,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: the alerts fire when they should and only then, and link to their runbooks. The dashboard shows the right numbers. Both
- * work with a password and access rules as they do without.
+ * Goal: the alerts fire exactly when they should and link to their runbooks, and the dashboard shows correct values.
+ * Both also work with basic auth and access rules.
  *
- * <p>Method: the real promtool reads the rules and the dashboard's queries, and runs the test cases. A real Prometheus scrapes a
- * cluster with the jobs of the guide, evaluates the rules, and answers each query of the dashboard.
+ * <p>Method: promtool checks the alert rules and dashboard queries, and runs the rule unit tests. A real Prometheus
+ * scrapes a cluster with the monitoring guide's scrape jobs, and evaluates the rules and every dashboard query.
  */
 @ClusterTest
 class MonitoringTest {
@@ -63,7 +63,7 @@ class MonitoringTest {
     private static final List<Path> CASES =
             List.of(ALERTS.resolveSibling("alerts.test.yml"), ALERTS.resolveSibling("alerts-daily.test.yml"));
 
-    /** The positions of the examples in the guide. */
+    /** This constant and the next two are indexes of YAML examples in the monitoring guide. */
     private static final int OPEN_JOBS = 0;
 
     private static final int JOBS_WITH_PASSWORD = 1;
@@ -83,7 +83,9 @@ class MonitoringTest {
               - {match: '{job="short"}', expire_after: 1s, keep_push_time: 0s}
             """;
 
-    /** The alerts about the faults that {@link Watched#start} and {@link Watched#assertAlertsAndPanels} cause. */
+    /**
+     * The alerts expected for the faults that {@link Watched#start} and {@link Watched#assertAlertsAndPanels} inject.
+     */
     private static final List<String> FAULTS = List.of(
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
             "QuorumgateNoSpace{job=quorumgate, member=n3}",
@@ -236,7 +238,10 @@ class MonitoringTest {
                 .allSatisfy(name -> assertThat(secured.history(name)).as(name).isNotEmpty());
     }
 
-    /** A cluster that has every metric: with certificates, an overdue job, limits, a snapshot, and too little disk space on n3. */
+    /**
+     * A cluster that exposes every metric, because it has certificates, an overdue job, limits, a snapshot, and low
+     * disk space on n3.
+     */
     private record Watched(TestRun run, TestCluster cluster, Cli cli, Path webConfig) {
         private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -271,7 +276,10 @@ class MonitoringTest {
             return new Watched(run, cluster, cli, webConfig);
         }
 
-        /** Starts a Prometheus with scrape jobs of the guide. The node n1 takes the place of the load balancer. */
+        /**
+         * Starts Prometheus with a scrape configuration from the monitoring guide. Node n1 stands in for the load
+         * balancer.
+         */
         Prometheus prometheus(int jobs) throws Exception {
             String name = "prometheus-" + jobs;
             Path directory = run.directory(name);
@@ -281,7 +289,7 @@ class MonitoringTest {
                             .with("for: 26h", "for: 1m")
                             .with("> 26 * 3600", "> 1")
                             .with("+ 2 * 3600", "+ 1")
-                            // A busy machine can cause these two.
+                            // Disable two alerts that a busy test machine can trigger.
                             .with("sync_p99_seconds > 0.1", "sync_p99_seconds > 100")
                             .with("[15m:]) > 4", "[15m:]) > 100")
                             .fasterBy(30)
@@ -300,13 +308,17 @@ class MonitoringTest {
             return Prometheus.start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
         }
 
-        /** The findings about the configuration of a Prometheus that was started. */
+        /** Runs {@code doctor} on the configuration of a previously started Prometheus, and returns the JSON report. */
         String doctor(int jobs) throws Exception {
             Path file = run.directory("prometheus-" + jobs).resolve("prometheus.yml");
             return cli.run("doctor", "--scrape-config=" + file, "--output=json").out();
         }
 
-        /** @param password empty for none */
+        /**
+         * Causes a refused push, and asserts that the expected alerts fire and the panels show the expected values.
+         *
+         * @param password the basic auth password, or empty to send no credentials
+         */
         void assertAlertsAndPanels(Prometheus prometheus, String password) throws Exception {
             Dashboard dashboard = Dashboard.shipped();
             prometheus.awaitGoodScrapes();
@@ -318,7 +330,7 @@ class MonitoringTest {
                 assertThat(dashboard.emptyPanels(prometheus)).isEmpty();
             });
             Waiting.untilAsserted("the numbers of the web pages", () -> {
-                // SampleJobs has 4 groups with 6 series, and the team has one more of each.
+                // SampleJobs has 4 groups with 6 series, and the job "team" adds one of each.
                 assertThat(dashboard.value(prometheus, "Groups")).isEqualTo(5);
                 assertThat(dashboard.value(prometheus, "Series")).isEqualTo(7);
                 assertThat(dashboard.values(prometheus, "Limit usage", "limit"))
@@ -440,7 +452,10 @@ class MonitoringTest {
         return names;
     }
 
-    /** Names of metrics in PromQL: all words except strings, matchers, lists of labels, functions and keywords. */
+    /**
+     * Returns the metric names in a PromQL expression: all words except strings, matchers, label lists, functions and
+     * keywords.
+     */
     private static Set<String> metrics(String expression) {
         String bare = expression
                 .replaceAll("\"[^\"]*\"", "")

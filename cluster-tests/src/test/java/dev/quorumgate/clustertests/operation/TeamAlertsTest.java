@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** Goal: with the shipped alerts and the settings of the manual, each team hears of its own failures and missed runs, and a guess is discarded. */
+/**
+ * Goal: with the shipped alerts and the manual's configuration, each team is notified of its own failed and missed
+ * runs. Alerts based only on a learned interval are discarded.
+ */
 @ClusterTest
 @Tag("long")
 class TeamAlertsTest {
@@ -44,13 +47,13 @@ class TeamAlertsTest {
             - {match: '{job="invoices"}', labels: {team: payments}}
             """;
 
-    /** The receiver, the summary and the description of each alert, with its link. */
+    /** Maps each received notification (receiver, summary and description) to its job page URL. */
     private final Map<String, String> messages = new ConcurrentHashMap<>();
 
     @Test
     void eachTeamGetsItsOwnMessages(TestRun run) throws Exception {
         assumeTrue(Shell.has("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
-        TestCluster cluster = SampleJobs.start(run, run.cluster(), 0); // invoices is overdue by its learned interval
+        TestCluster cluster = SampleJobs.start(run, run.cluster(), 0); // "invoices" is overdue by its learned interval
         cluster.cli().applyRules(RULES);
         String alertmanager = startAlertmanager(run, startWebhook(run));
         startPrometheus(run, cluster, alertmanager);
@@ -202,7 +205,7 @@ class TeamAlertsTest {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** Returns the first YAML block below a heading of the manual. */
+    /** Returns the first YAML block after a heading in {@code docs/alerts.md}. */
     private static String example(String heading) throws IOException {
         return Files.readString(Build.root().resolve("docs/alerts.md"))
                 .split("# " + heading + "\n", 2)[1]

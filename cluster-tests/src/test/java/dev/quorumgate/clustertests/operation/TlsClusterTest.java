@@ -22,17 +22,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: with TLS, only nodes and operators with a valid certificate have access, both logs explain a refusal, and
- * certificates and authorities can be replaced during operation.
+ * Goal: with TLS, only nodes and operators with a valid certificate have access, both sides report why a connection was
+ * rejected, and certificates and CAs can be rotated without downtime.
  *
- * <p>Method: three nodes, each with its own directory of files, which are replaced under load; nodes and operators with valid
- * certificates, with those of another authority, with expired ones, and without any.
+ * <p>Method: each of three nodes has its own TLS files, which are replaced under load. Nodes and operators connect with
+ * valid, untrusted and expired certificates, and with none.
  */
 @ClusterTest
 public class TlsClusterTest {
     private static final int CANNOT_START = 1;
     private static final int REMOVED = 12;
-    /** The slowest machine connects in that time. */
+    /** A CLI timeout that is long enough for the slowest test machine to connect. */
     private static final String PATIENT = "--timeout=60s";
 
     private static final int USAGE = 2;
@@ -74,7 +74,7 @@ public class TlsClusterTest {
             Files.copy(next.ca(), file(run, node.name(), "ca.crt"), StandardCopyOption.REPLACE_EXISTING);
             awaitReloads(node, 3);
         }
-        // Between any two nodes there are new connections then.
+        // After these restarts, every pair of nodes has reconnected.
         restart(cluster.node("n1"));
         restart(cluster.node("n2"));
         load.awaitMore(PUSHES);
@@ -101,7 +101,10 @@ public class TlsClusterTest {
         assertMembersNeedACertificate(run, cluster, members, strange);
     }
 
-    /** Other nodes do the work for a request to one node, and checks of each other's ports must not appear in the log. */
+    /**
+     * Asserts that CLI commands that involve other nodes succeed over TLS, and that the nodes' mutual port checks are
+     * not logged as rejected connections.
+     */
     private static void assertNodesWorkForOperators(TestCluster cluster, Cli olga) throws Exception {
         ClusterNode follower = cluster.followers().get(0);
         Cli anyNode = olga.with("QUORUMGATE_ENDPOINTS", follower.address().admin());
@@ -137,7 +140,10 @@ public class TlsClusterTest {
         assertThat(nobody.run("status", "--tls-cert-file=x").exitCode()).isEqualTo(USAGE);
     }
 
-    /** The node that was asked. A command tries the next one if the first is slow. */
+    /**
+     * Waits until any node logs the message. The node is not known in advance, because the CLI tries the next endpoint
+     * if the first is slow.
+     */
     private static void awaitOneSaying(TestCluster cluster, String words) {
         Waiting.until(
                 "a node's log says '" + words + "'",
@@ -161,7 +167,10 @@ public class TlsClusterTest {
         cluster.forget(leaving);
     }
 
-    /** Of a member whose certificate is of an authority that it believes beside that of the others. */
+    /**
+     * Asserts that the cluster rejects a member whose certificate comes from an untrusted CA, although that member
+     * trusts both CAs.
+     */
     private static void assertMembersNeedACertificate(
             TestRun run, TestCluster cluster, Certificates members, Certificates strange) throws Exception {
         ClusterNode changed = cluster.followers().get(0);
@@ -228,7 +237,7 @@ public class TlsClusterTest {
                         >= times);
     }
 
-    /** Connections live on whatever becomes of the files; a start makes new ones. */
+    /** Restarts a node to force new TLS handshakes, because existing connections survive changes to the TLS files. */
     private static void restart(ClusterNode node) throws Exception {
         assertThat(node.process().stop()).isZero();
         node.start();
@@ -277,7 +286,7 @@ public class TlsClusterTest {
         return builder.start();
     }
 
-    /** With an authority of their own for operators. */
+    /** Returns a node's TLS flags for the cluster and admin ports, with a separate CA for operators. */
     private static String[] flags(TestRun run, String name) {
         return Stream.of(flagsOfPort(run, name, "cluster", "node"), flagsOfPort(run, name, "admin", "admin"))
                 .flatMap(Stream::of)

@@ -27,10 +27,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: a node that cannot start reports the problem and the solution in one line. Its exit code is 2 for wrong flags and 1
- * for all other reasons.
+ * Goal: a node that cannot start reports the problem and the remedy in one line. It exits with code 2 for invalid
+ * flags, and 1 for all other causes.
  *
- * <p>Method: real starts; the test reads the last line of the process.
+ * <p>Method: the test starts real node processes, and reads their last output line.
  */
 @ClusterTest
 class WrongStartTest {
@@ -258,7 +258,7 @@ class WrongStartTest {
         n1.start();
         n2.start();
 
-        // The first caller stops first, and may have ended before it is called.
+        // The node that calls its peer first exits first, possibly before the peer can call it.
         Waiting.until("one of them has ended", () -> !n1.isRunning() || !n2.isRunning());
         boolean isFirst = !n1.isRunning();
         assertRefuses(
@@ -290,7 +290,10 @@ class WrongStartTest {
         assertThat(cluster.leader().gateway().push("/job/a", "m 1\n").status()).isEqualTo(200);
     }
 
-    /** A single node. All nodes of a test share one data directory unless a flag says otherwise. */
+    /**
+     * Creates a standalone node without starting it. All standalone nodes of a test share one data directory, unless a
+     * flag overrides the path.
+     */
     private static NodeProcess lone(TestRun run, String name, NodeAddress address, String... flags) {
         return run.node(name, flags(address, run.directory("data"), flags));
     }
@@ -305,7 +308,7 @@ class WrongStartTest {
                         "--storage.path=" + run.directory(name)));
     }
 
-    /** The usual flags, but for those that {@code more} has. */
+    /** Returns the given flags, plus defaults for any listen address or storage path that they do not set. */
     private static List<String> flags(NodeAddress address, Path storage, String... more) {
         List<String> flags = new ArrayList<>(Arrays.asList(more));
         for (String each : List.of(

@@ -1,4 +1,4 @@
-/** What operators use on a running cluster: the command line, certificates, alarms and alerts. */
+/** Cluster tests for operator features: the CLI, certificates, alarms and alerts. */
 @NullMarked
 package dev.quorumgate.clustertests.operation;
 

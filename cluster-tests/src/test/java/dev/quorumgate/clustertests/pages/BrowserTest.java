@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /**
- * Goal: the page of any node shows new pushes, finds, opens and deletes groups without a reload, and shows texts of other
- * clients only as text.
+ * Goal: without a reload, the web UI of any node shows new pushes, and finds, expands and deletes groups. Text from
+ * clients is always escaped.
  *
- * <p>Method: a real Chromium at a follower, and clients at the other nodes.
+ * <p>Method: a real Chromium connects to a follower, while clients push to the other nodes.
  */
 @ClusterTest
 class BrowserTest {

@@ -13,7 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the cluster page shows the failure of members, and the remaining members show how current their data is. */
+/**
+ * Goal: the web UI's cluster page shows member failures, and the remaining members warn when their data may be stale.
+ */
 @Tag("long")
 @ClusterTest
 class ClusterPageTest {

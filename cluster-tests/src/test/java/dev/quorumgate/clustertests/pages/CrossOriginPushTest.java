@@ -17,16 +17,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a push from a page of another origin is counted if, and only if, the page sees a success, and the page cannot delete.
+ * Goal: a cross-origin push from a browser is counted if and only if the page sees a success, and cross-origin
+ * deletions are blocked.
  *
- * <p>Method: a real Chromium on three sites. The flag names the first, matches the second by a wildcard, and does not match the third.
+ * <p>Method: a real Chromium opens three sites. {@code --web.cors.origin} matches the first exactly, the second by
+ * wildcard, and the third not at all.
  */
 @ClusterTest
 class CrossOriginPushTest {
     private static final String CLICK = "# TYPE clicks_total counter\nclicks_total 1\n";
     private static final String FAILED = "TypeError";
 
-    /** The hash is of "secret". */
+    /** A web configuration with the user alice, whose password is "secret". */
     private static final String USERS =
             "basic_auth_users: {alice: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}";
 
@@ -68,7 +70,7 @@ class CrossOriginPushTest {
 
         Files.writeString(webConfig, USERS);
         Waiting.until("the node asks for a password", () -> node.scrape().status() == 401);
-        browser.go(withPassword + "/"); // from now on, the browser remembers the password
+        browser.go(withPassword + "/"); // the browser now caches the credentials
 
         browser.go(matched);
         String own = "method: 'PUT', headers: {Authorization: 'Basic ' + btoa('alice:secret')}";
@@ -98,7 +100,9 @@ class CrossOriginPushTest {
         Waiting.untilAsserted("the push of the closing page is counted", () -> assertClicks(withPassword, 7));
     }
 
-    /** Returns what the page sees: the status and the hint, or the name of the error. */
+    /**
+     * Calls {@code fetch} in the current page, and returns the status and hint header, or the JavaScript error name.
+     */
     private static String fetch(Browser browser, String url, String options) {
         String script = "return fetch(arguments[0], {body: arguments[1], " + options + "}).then("
                 + "r => `${r.status} ${r.headers.get('Quorumgate-Hint') ?? ''}`.trim(), e => e.name)";

@@ -16,7 +16,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: in Chromium, the pages show which job did not run, which one fails and why, and what a job reported; and a deletion can be undone. */
+/**
+ * Goal: in Chromium, the web UI shows which jobs are overdue, which are failing and why, and what each job reported.
+ * Deletions can be undone.
+ */
 @Tag("long")
 @ClusterTest
 class JobPagesTest {
@@ -28,7 +31,7 @@ class JobPagesTest {
         cluster.node("n3").gateway().push("/job/typo", "rows many\n");
         Browser browser = open(run, cluster.node("n1").gateway(), "/");
 
-        // A page leaves out the refused pushes of a member that answers late, until it refreshes itself.
+        // The page omits the refused pushes of a slow member until its next automatic refresh.
         browser.await(".jobs", "rows many");
         browser.await(".jobs", "backup_bytes 1,5");
         assertThat(browser.text(".jobs"))

@@ -16,10 +16,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the pages work below a prefix, behind a proxy that strips a path, with a password, and without JavaScript. */
+/**
+ * Goal: the web UI works under a route prefix, behind a proxy that strips a path, with basic auth, and without
+ * JavaScript.
+ */
 @ClusterTest
 class ProxiedPagesTest {
-    /** Of "secret". */
+    /** A web configuration with the user alice, whose password is "secret". */
     private static final String WEB_CONFIG = """
             basic_auth_users:
               alice: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
@@ -98,7 +101,7 @@ class ProxiedPagesTest {
         browser.await("details[data-key=m]", "1");
     }
 
-    /** A single node, ready. */
+    /** Starts a single node, waits until it is ready, and returns its address. */
     private static NodeAddress start(TestRun run, List<String> flags) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         run.node(

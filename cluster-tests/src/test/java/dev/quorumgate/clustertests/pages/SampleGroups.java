@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/** Sample groups as jobs leave them. */
+/** Realistic metric groups for web UI tests and screenshots. */
 final class SampleGroups {
     private static final String PROTOBUF =
             "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
@@ -50,12 +50,12 @@ final class SampleGroups {
 
     private SampleGroups() {}
 
-    /** One family of each type that text can tell. */
+    /** Returns a text format body with a gauge, a counter, a summary and a histogram. */
     private static String allTypes() {
         return ALL_TYPES.replace("NOW", Long.toString(Instant.now().getEpochSecond()));
     }
 
-    /** A dozen groups, one of which has had its push refused. */
+    /** Pushes twelve sample groups. One group also gets a malformed push, which is rejected. */
     static void pushTo(Gateway gateway) throws IOException, InterruptedException {
         for (String job : List.of("etl-customers", "etl-invoices", "etl-orders", "nightly-report")) {
             gateway.push("/job/" + job + "/instance/batch-01", allTypes());
@@ -68,7 +68,7 @@ final class SampleGroups {
         gateway.push("/job/warehouse/instance/w1", PROTOBUF, nativeHistogram());
     }
 
-    /** A native histogram of nine buckets beside its zero bucket. */
+    /** Returns a protobuf body with a native histogram that has nine buckets plus the zero bucket. */
     static byte[] nativeHistogram() throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         Histogram.Builder histogram = Histogram.newBuilder()

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/** Makes pictures of each page, at two widths and in both themes, for people to look at. Started by {@code scripts/screenshots}. */
+/**
+ * Takes screenshots of each web UI page, at two widths and in both themes, for visual review. Run by
+ * {@code scripts/screenshots}.
+ */
 final class Screenshots {
     private final Browser browser;
     private final Path directory;
@@ -24,9 +27,9 @@ final class Screenshots {
     }
 
     /**
-     * Makes them.
+     * Starts sample clusters and takes all screenshots.
      *
-     * @param arguments the directory to put them into
+     * @param arguments the output directory, as the only argument
      */
     public static void main(String[] arguments) throws Exception {
         Path directory = Files.createDirectories(Path.of(arguments[0]));
@@ -86,7 +89,7 @@ final class Screenshots {
                 browser.go(url);
                 browser.awaitScript();
                 Waiting.until(awaited, () -> browser.shown(awaited) > 0);
-                // As high as the page is, so that all of it is seen.
+                // Resize the window to capture the whole page.
                 Object height = browser.run("return document.documentElement.scrollHeight");
                 resize.accept(Math.min(3000, Integer.parseInt(String.valueOf(height)) + 140));
                 browser.picture(directory.resolve(name + "-" + width + "-" + theme + ".png"));
@@ -94,7 +97,7 @@ final class Screenshots {
         }
     }
 
-    /** A group opened in the list, and the question before a deletion. */
+    /** Takes screenshots of an expanded group and of the deletion confirmation dialog. */
     private void takeActed(String url) throws IOException {
         for (String theme : List.of("light", "dark")) {
             browser.asDesktop(1100);

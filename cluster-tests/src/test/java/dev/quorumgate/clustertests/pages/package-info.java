@@ -1,4 +1,4 @@
-/** The web pages in a real browser. */
+/** Tests of the web UI in a real browser. */
 @NullMarked
 package dev.quorumgate.clustertests.pages;
 

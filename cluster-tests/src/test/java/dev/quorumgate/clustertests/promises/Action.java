@@ -3,7 +3,10 @@ package dev.quorumgate.clustertests.promises;
 import dev.quorumgate.differential.wire.Request;
 import java.io.IOException;
 
-/** Something that a user asks of a build. Its text is enough to repeat it. */
+/**
+ * An HTTP request or CLI command that the compatibility test runs against two builds. Its string form is sufficient to
+ * reproduce it.
+ */
 sealed interface Action {
     Kind kind();
 
@@ -21,7 +24,7 @@ sealed interface Action {
         return new Command(Kind.COMMAND, line, "");
     }
 
-    /** A request to the port for clients. */
+    /** An HTTP request to the node's web port. */
     record Http(Kind kind, Request request) implements Action {
         @Override
         public Outcome applyTo(Installation installation) throws IOException {
@@ -35,10 +38,10 @@ sealed interface Action {
     }
 
     /**
-     * A call of the command line, with JSON as its output.
+     * A CLI command, run with JSON output.
      *
-     * @param line with the placeholders of {@link Installation#run}
-     * @param file the content of {@code FILE}
+     * @param line the command line, which may contain the placeholders of {@link Installation#run}
+     * @param file the content of the input file that the {@code FILE} placeholder refers to
      */
     record Command(Kind kind, String line, String file) implements Action {
         @Override

@@ -10,8 +10,9 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 
 /**
- * Plays episodes on two builds, and collects the broken promises. Each episode begins without groups and rules, and ends
- * once the builds hold different data, so one difference causes no others.
+ * Runs the same action sequences on an older build and the current build, and collects the incompatibilities. Each
+ * sequence starts without groups or rules, and stops as soon as the builds' data differs, so that one difference does
+ * not cause others.
  */
 final class Comparison {
     private final String revision;
@@ -28,7 +29,7 @@ final class Comparison {
         this.current = current;
     }
 
-    /** Returns the steps that were played. */
+    /** Runs the actions on both builds until the builds diverge, and returns the results of the executed actions. */
     List<Step> play(List<Action> episode) throws Exception {
         older.empty();
         current.empty();
@@ -53,7 +54,7 @@ final class Comparison {
             olderSeries.forEach(line -> olderMetrics.add(metricOf(line)));
             Outcome ofCurrent = pending.get();
             Set<String> currentSeries = PushedSeries.of(current);
-            // A later build may add gauges of its own to a group.
+            // A newer build may add built-in gauges to a group.
             currentSeries.removeIf(line -> line.startsWith("quorumgate_") && !olderMetrics.contains(metricOf(line)));
             return new Step(action, ofOlder, ofCurrent, olderSeries, currentSeries);
         } catch (Exception e) {
@@ -85,7 +86,7 @@ final class Comparison {
         return breaks;
     }
 
-    /** How many actions both builds have taken alike. */
+    /** Returns, by action kind, how many actions both builds accepted with compatible results. */
     Map<Kind, Integer> taken() {
         return taken;
     }

@@ -5,37 +5,58 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The intended differences from a build. Only a wrong result may be corrected, and each entry says why it was wrong. */
+/**
+ * The intended behaviour changes since older builds, which the compatibility test allows. Only bug fixes belong here,
+ * and each constant explains the bug.
+ */
 enum Correction {
     /**
-     * A ping that plainly says "failed" or "started" was stored as a success. It is understood or refused. That includes an exit status in
-     * {@code status}, in Cronitor's {@code status_code} and in the {@code s} of Dead Man's Snitch.
+     * A ping that clearly reported a failure or a start was stored as a success. It is now interpreted correctly or
+     * rejected. This includes an exit status in {@code status}, Cronitor's {@code status_code}, and Dead Man's Snitch's
+     * {@code s}.
      */
     PLAIN_RESULT_OF_A_PING(PromisesTest.FORMAT_7),
 
     /** A failed run set {@code push_time_seconds}, which silenced the alerts on the age of the last success. */
     PUSH_TIME_OF_A_FAILED_RUN(PromisesTest.FORMAT_7),
 
-    /** The attribute {@code job} of an exported point was dropped, which merged series. It is {@code exported_job}. */
+    /**
+     * The {@code job} attribute of an OTLP data point was dropped, which merged series. It now becomes
+     * {@code exported_job}.
+     */
     JOB_ATTRIBUTE(PromisesTest.FORMAT_7),
 
-    /** An exported counter {@code system_*} is older than its process, so each run added all of it again. */
+    /**
+     * An OTLP {@code system_*} counter starts before the exporting process, so each run added its whole value again.
+     */
     COUNTER_OF_THE_SYSTEM(PromisesTest.FORMAT_7),
 
-    /** Exports ignored {@code gauges: sum} in their rule. */
+    /** OTLP exports ignored the rule setting {@code gauges: sum}. */
     SUM_OF_EXPORTED_GAUGES(PromisesTest.FORMAT_7),
 
     /** A parameter such as {@code status=200}, {@code result=1500} or {@code s=log} kept a ping from being a success. */
     VALUE_THAT_IS_NO_RESULT(PromisesTest.FORMAT_8),
 
-    /** A tool had appended its exit code to an address that ends in {@code ?host=web1}, and the run was stored as a success. */
+    /**
+     * A run was stored as a success when a tool appended a non-zero exit code to a ping URL that ends in
+     * {@code ?host=web1}.
+     */
     EXIT_CODE_AFTER_A_HOST(PromisesTest.FORMAT_8),
 
-    /** A good run of several groups has the labels of the last one. It had those of an earlier one, if the last one only pushed. */
+    /**
+     * A successful run that spans several groups has the labels of the last group. It used to have an earlier group's
+     * labels if the last group only pushed.
+     */
     LAST_GROUP_OF_A_RUN(PromisesTest.FORMAT_8),
-    /** Deltas ignored {@code levels} and its default {@code system_*}, so each run added a host's whole value again. */
+    /**
+     * OTLP deltas ignored the {@code levels} rule key and its default {@code system_*}, so each run added a host's
+     * whole value again.
+     */
     LEVEL_AS_A_DELTA(PromisesTest.FORMAT_8),
-    /** An undo left out a group that had been pushed again, so its totals and its other metrics stayed lost. */
+    /**
+     * Undoing a deletion skipped any group that had been pushed again, so its totals and other metrics were not
+     * restored.
+     */
     UNDO_AFTER_A_PUSH(PromisesTest.FORMAT_7, PromisesTest.FORMAT_8),
 
     /** A warning about a completely stored export was sent as a partial success, which is an error in the Go SDK. */
@@ -43,7 +64,7 @@ enum Correction {
 
     private static final Pattern PUSHED_AGAIN = Pattern.compile("\"pushed_again\" ?: ?[1-9]");
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> revisions;
 
     Correction(String... revisions) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The lists of actions that a seed makes. Each has a job of its own if the history of that job can matter. */
+/**
+ * Generates the random action sequences for the compatibility test from a seed. A sequence gets its own job if the
+ * job's history can affect the result.
+ */
 final class Episodes {
     private static final int OF_PUSHES = 100;
     private static final int OF_MIXED_PINGS = 200;
@@ -27,7 +30,7 @@ final class Episodes {
         rules = new RandomRules(chance);
     }
 
-    /** Each is made when it is needed, because exports have the present time. */
+    /** Returns suppliers for all action sequences. They are lazy, because OTLP exports contain the current time. */
     List<Supplier<List<Action>>> all() {
         List<Supplier<List<Action>>> all = new ArrayList<>();
         all.addAll(Collections.nCopies(OF_JOBS, this::lifeOfJob));
@@ -74,7 +77,7 @@ final class Episodes {
                 .toList();
     }
 
-    /** No name is a part of another one, so a search finds only one. */
+    /** Returns a new job name. No name is a substring of another, so a search matches only one job. */
     private String newJob() {
         return "job%04d".formatted(jobs++);
     }

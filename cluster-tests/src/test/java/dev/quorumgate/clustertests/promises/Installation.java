@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** One running node of a build, with the command line of the same build. */
+/** A running single node and the CLI from the same Quorumgate build. */
 final class Installation {
     private final NodeAddress address = NodeAddress.onLoopback();
     private final HttpConnection connection =
@@ -50,14 +50,14 @@ final class Installation {
                 .start();
         run.atEnd(made.connection::close);
         Gateway gateway = new Gateway(made.address.httpUri());
-        // An old node is ready before it uses its newest log format.
+        // Older builds report readiness before they switch to their newest log format.
         Waiting.until(
                 name + " takes pings",
                 () -> gateway.isReady() && gateway.get("/ping/job/first").status() == 200);
         return made;
     }
 
-    /** The command that runs a node of this build. */
+    /** Returns the command line that starts a node of this build with the given flags. */
     List<String> serveWith(String... flags) {
         return Stream.concat(serve.stream(), Stream.of(flags)).toList();
     }
@@ -70,7 +70,7 @@ final class Installation {
         return connection.send(request);
     }
 
-    /** Sends a request that must succeed. */
+    /** Sends a request, and throws unless the response status is 2xx. */
     Reply require(Request request) throws IOException {
         Reply reply = send(request);
         if (reply.status() / 100 != 2) {
@@ -79,7 +79,10 @@ final class Installation {
         return reply;
     }
 
-    /** Runs a command. {@code FILE} has the given content, {@code BACKUP} is another file, and {@code URL} is this node. */
+    /**
+     * Runs a CLI command with JSON output. Replaces the placeholder {@code FILE} with a file that has the given
+     * content, {@code BACKUP} with a backup file path, and {@code URL} with this node's URL.
+     */
     Cli.Result run(String line, String content) throws IOException, ReflectiveOperationException {
         Map<String, String> placeholders = Map.of(
                 "FILE", Files.writeString(directory.resolve("input"), content).toString(),
@@ -94,7 +97,6 @@ final class Installation {
                 .toArray(String[]::new));
     }
 
-    /** Removes all groups and rules. */
     void empty() throws IOException, ReflectiveOperationException {
         if (mayHaveRules) {
             Cli.Result result = run("rules apply FILE", "rules: []");

@@ -7,7 +7,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Pushes, deletions, queries and commands about one job. They do not see what other jobs have left in a node. */
+/**
+ * Generates random pushes, deletions, queries and CLI commands for one job. Their results do not depend on data that
+ * other jobs have left on the node.
+ */
 final class JobActions {
     private static final List<String> FAMILIES = List.of(
             "# HELP rows Loaded rows.\n# TYPE rows gauge\nrows VALUE\n",
@@ -25,7 +28,7 @@ final class JobActions {
         this.job = job;
     }
 
-    /** Creates the group that has only the label {@code job}. */
+    /** Returns a push that creates the group whose only grouping label is {@code job}. */
     Action firstPush() {
         return new Action.Http(Kind.PUSH, Request.put("/metrics/job/" + job, metrics()));
     }

@@ -6,11 +6,14 @@ import com.google.gson.JsonPrimitive;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The shape of a JSON text: each path, such as {@code .jobs[].name}, and also with its type if it has a value. */
+/**
+ * Extracts the structure of a JSON document as a set of field paths, such as {@code .jobs[].name}. The path of a
+ * primitive value is listed a second time with its type.
+ */
 final class JsonFields {
     private JsonFields() {}
 
-    /** None for a text that is no object or array. */
+    /** Returns the field paths of a JSON object or array, or an empty set for any other text. */
     static Set<String> of(String text) {
         Set<String> fields = new TreeSet<>();
         if (text.startsWith("{") || text.startsWith("[")) {

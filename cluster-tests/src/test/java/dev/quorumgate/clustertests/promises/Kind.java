@@ -1,6 +1,9 @@
 package dev.quorumgate.clustertests.promises;
 
-/** The kinds of actions. Both builds must take many of each. */
+/**
+ * The category of an {@link Action}. The compatibility test requires both builds to accept a minimum number of actions
+ * in each category.
+ */
 enum Kind {
     PUSH,
     PING,

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The command line of a build, in a class loader of its own, because a process for each command would take a second. A
- * command that outlasts all its timeouts halts this JVM, with exit code 8.
+ * Runs a build's CLI in this JVM, in a separate class loader, because starting a process would take a second per
+ * command. A command that exceeds all its timeouts halts this JVM with exit code 8.
  */
 final class LoadedCli implements AutoCloseable {
     private final URLClassLoader loader;
@@ -45,7 +45,7 @@ final class LoadedCli implements AutoCloseable {
         return new Cli.Result((Integer) exitCode, out.toString(), err.toString());
     }
 
-    /** The text of {@code quorumgate help}. */
+    /** Returns the output of {@code quorumgate help}. */
     String usage() throws ReflectiveOperationException {
         return (String) call("dev.quorumgate.admin.cli.Cli", "usage", List.of());
     }

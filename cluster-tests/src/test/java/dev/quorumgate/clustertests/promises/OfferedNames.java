@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The names that scripts and dashboards rely on. */
+/**
+ * Lists the public names of a build that scripts and dashboards rely on: commands, flags, environment variables,
+ * metrics and labels.
+ */
 final class OfferedNames {
     private static final Pattern COMMAND = Pattern.compile("(?m)^  ([a-z][a-z-]*)  ");
     private static final Pattern OPTIONS = Pattern.compile("(?m)^ {2,6}(-[\\w.\\[\\]-]+(?:, -[\\w.-]+)*)");
@@ -21,16 +24,19 @@ final class OfferedNames {
 
     private OfferedNames() {}
 
-    /** Each verb, also with each of its options and variables, as in {@code group delete --match}. */
+    /**
+     * Returns each CLI command in the help output, alone and combined with each of its flags and environment variables,
+     * as in {@code group delete --match}.
+     */
     static Set<String> inHelp(Installation installation) throws Exception {
         Set<String> names = new TreeSet<>();
-        // Without the descriptions, whose lines may begin with another flag.
+        // Strip the descriptions, whose lines may start with another flag.
         addOptions("serve", Shell.require(installation.serveWith("--help")).replaceAll("(?m)^ {6}.*", ""), names);
         addCommands(installation.cli(), "", installation.cli().usage(), names);
         return names;
     }
 
-    /** The node's own metrics, each with its type and with each name of a label. */
+    /** Returns each node metric name, combined with its type and with each of its label names. */
     static Set<String> ofMetrics(Installation installation) throws IOException {
         String scrape = installation
                 .require(Request.of("GET", "/metrics?collect[]=node"))
@@ -55,7 +61,7 @@ final class OfferedNames {
         }
     }
 
-    /** Replaces the names of the shared flags at the end of a help text by their descriptions. */
+    /** Replaces the list of shared flags at the end of a help text with their full descriptions. */
     private static String withSharedFlags(LoadedCli cli, String help) throws ReflectiveOperationException {
         String[] parts = help.split("Shared flags, .*", 2);
         if (parts.length == 1) {

@@ -5,11 +5,12 @@ import dev.quorumgate.differential.wire.Reply;
 import java.util.Set;
 
 /**
- * How a build has answered an action.
+ * A build's response to an HTTP request or CLI command.
  *
- * @param code the status or the exit code
- * @param isPromised whether later builds must answer alike; they may take what this one refused or did not understand
- * @param fields see {@link JsonFields}
+ * @param code the HTTP status or exit code
+ * @param isPromised true if later builds must respond the same way; false for a rejected request or a CLI usage error,
+ *     whose input later builds may accept
+ * @param fields the field paths of the JSON response, as extracted by {@link JsonFields}
  */
 record Outcome(int code, boolean isTaken, boolean isPromised, Set<String> fields, String text) {
     private static final int WRONG_COMMAND_LINE = 2;
@@ -17,7 +18,7 @@ record Outcome(int code, boolean isTaken, boolean isPromised, Set<String> fields
 
     static Outcome of(Reply reply) {
         String text = reply.content().toStringUtf8();
-        // OTLP refuses a point with the status 200.
+        // OTLP reports rejected data points with status 200.
         boolean isTaken = reply.status() >= 200 && reply.status() < 400 && !text.contains("\"rejectedDataPoints\"");
         return new Outcome(
                 reply.status(),

@@ -2,7 +2,10 @@ package dev.quorumgate.clustertests.promises;
 
 import java.util.regex.Pattern;
 
-/** What the target of a ping says to a reader. This is independent of the node's parser on purpose. */
+/**
+ * Classifies ping URLs by the run result that a human reader would infer. Deliberately independent of the node's
+ * parser.
+ */
 final class PingWords {
     private static final String RESULT = "(status|state|result|s|status_code)";
     private static final String EXIT = "(exit_code|rc)";

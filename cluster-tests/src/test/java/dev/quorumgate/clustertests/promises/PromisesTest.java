@@ -18,11 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: what earlier builds offered keeps working. Whatever they took is taken, with the same pushed series and no JSON
- * field missing, and none of their names is gone. {@link Correction} lists the exceptions.
+ * Goal: this build is backward compatible with earlier builds. It accepts every request that they accepted, stores the
+ * same series, and removes no JSON field, command, flag or metric. {@link Correction} lists the exceptions.
  *
- * <p>Method: a node of the earlier build and one of this build get the same actions. {@code -Dpromises.seed=7} makes
- * others.
+ * <p>Method: a node of each build receives the same random actions. {@code -Dpromises.seed=7} selects a different seed.
  */
 @ClusterTest
 @Tag("long")
@@ -77,7 +76,10 @@ class PromisesTest {
         softly.assertAll();
     }
 
-    /** The examples show that the names were really read. */
+    /**
+     * Checks that the current build has all public names of the older build. The examples verify that the names were
+     * really extracted.
+     */
     private void checkNames(Set<String> older, Set<String> current, String... examples) {
         softly.assertThat(older).contains(examples);
         softly.assertThat(Step.without(older, current))

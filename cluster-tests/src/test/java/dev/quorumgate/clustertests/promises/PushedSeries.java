@@ -12,7 +12,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The pushed series of a node as lines that can be compared. Of a time, only whether it is 0 counts. */
+/**
+ * Scrapes a node's pushed series as normalized lines that can be compared between builds. Non-zero timestamps and run
+ * durations are replaced by placeholders.
+ */
 final class PushedSeries {
     private static final String SCRAPE = "/metrics?collect[]=pushed";
     private static final String PROTOBUF =
@@ -45,7 +48,10 @@ final class PushedSeries {
         return lines;
     }
 
-    /** The text lacks native buckets and exemplars. Unknown fields are left out, since totals keep times in one. */
+    /**
+     * Adds the counters and histograms of a protobuf scrape, because the text format lacks native buckets and
+     * exemplars. Omits unknown fields, because totals store timestamps in an unknown field.
+     */
     private static void addMessages(InputStream scrape, Set<String> lines) throws IOException {
         while (scrape.available() > 0) {
             MetricFamily family =

@@ -4,13 +4,16 @@ import dev.quorumgate.differential.random.Chance;
 import dev.quorumgate.differential.wire.Request;
 import java.util.concurrent.TimeUnit;
 
-/** OTLP exports in JSON, with each type of metric and both temporalities. Two processes send them for each job. */
+/**
+ * Generates random OTLP/JSON exports for a job, with every metric type and both temporalities, from two simulated
+ * processes.
+ */
 final class RandomExports {
     private final Chance chance;
     private final String job;
     private final long startNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
 
-    /** Times and cumulative values grow with it. */
+    /** The number of exports generated so far, from which timestamps and cumulative values are derived. */
     private int sent;
 
     RandomExports(Chance chance, String job) {

@@ -6,7 +6,7 @@ import dev.quorumgate.differential.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Pings whose labels and parameters are ordinary, or resemble a result. */
+/** Generates random pings, including pings whose labels and query parameters resemble a run result. */
 final class RandomPings {
     private static final List<String> LABELS = words("instance type action state status result start fail log db1 rc");
     private static final List<String> PARAMETERS =
@@ -25,7 +25,10 @@ final class RandomPings {
         this.chance = chance;
     }
 
-    /** What may follow the job: each name with each value, so that no seed misses a pair. */
+    /**
+     * Returns ping URL suffixes that combine every label or parameter name with every value, so that coverage does not
+     * depend on the seed.
+     */
     static List<String> allPairs() {
         List<String> pairs = new ArrayList<>();
         for (String value : VALUES) {
@@ -38,7 +41,7 @@ final class RandomPings {
         return pairs;
     }
 
-    /** Any mix of labels, a suffix and parameters. */
+    /** Returns a ping with a random mix of labels, path suffix and query parameters. */
     Action mixed(String job) {
         StringBuilder rest = new StringBuilder(chance.of("", "", "/zone/eu", "/path@base64/L3Zhci9sb2c", "/path/%2Fa"));
         if (chance.oneIn(2)) {
@@ -56,7 +59,7 @@ final class RandomPings {
         return ping(job + rest);
     }
 
-    /** A ping in the documented form. */
+    /** Returns a random ping that uses only the documented URL syntax. */
     Action plain(String job) {
         return ping(job + chance.of(SUFFIXES) + chance.of("", "?rid=a", "?rid=b"));
     }

@@ -4,7 +4,10 @@ import dev.quorumgate.differential.random.Chance;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rule files with each key. Nothing in them becomes due during an episode. */
+/**
+ * Generates CLI commands with random rules files. No TTL or schedule in these rules becomes due during an action
+ * sequence.
+ */
 final class RandomRules {
     private final Chance chance;
 
@@ -62,7 +65,7 @@ final class RandomRules {
                 "resource_labels: " + chance.of("host.name", "[host.name, service.instance.id]"));
     }
 
-    /** The oldest build refuses these. */
+    /** Returns a random rule setting that the oldest compared build rejects. */
     private String laterSetting() {
         return chance.of(
                 "max_duration: 2h",

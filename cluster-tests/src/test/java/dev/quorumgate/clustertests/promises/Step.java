@@ -4,9 +4,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** One action, the answers of both builds, and their pushed series afterwards. */
+/**
+ * The result of running one action on the older and the current build: both responses, and both builds' pushed series
+ * afterwards.
+ */
 record Step(Action action, Outcome older, Outcome current, Set<String> olderSeries, Set<String> currentSeries) {
-    /** Whether both builds hold the same data, so that further actions can be compared. */
+    /**
+     * Returns true if both builds returned the same status and hold the same series, so that further actions can be
+     * compared.
+     */
     boolean leavesBothAlike() {
         return older.endsLike(current) && olderSeries.equals(currentSeries);
     }
@@ -21,7 +27,7 @@ record Step(Action action, Outcome older, Outcome current, Set<String> olderSeri
         return without(older.fields(), current.fields());
     }
 
-    /** The lines that only one of the builds has. */
+    /** Returns the scrape lines that only one of the two builds has. */
     Stream<String> changedSeries() {
         return Stream.concat(
                 without(olderSeries, currentSeries).stream(), without(currentSeries, olderSeries).stream());

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The routes and commands that show a whole node. They need new nodes, since a wipe leaves the trash and histories. */
+/**
+ * Fixed actions that cover the routes and CLI commands that report on a whole node. They need fresh nodes, because a
+ * wipe keeps the trash and run histories.
+ */
 final class Tour {
     private static final String RULES = """
             rules:
@@ -43,7 +46,7 @@ final class Tour {
 
     private Tour() {}
 
-    /** Actions that each build takes. */
+    /** Returns the actions that every build must accept. */
     static List<Action> actions() {
         JobActions job = new JobActions(new Chance(0), "tour");
         List<Action> actions = new ArrayList<>(List.of(
@@ -59,7 +62,7 @@ final class Tour {
         return actions;
     }
 
-    /** Actions that fail. They have exit codes, and fill the lists and metrics of refusals. */
+    /** Returns actions that fail, to compare exit codes and to populate the refused push lists and metrics. */
     static List<Action> errors() {
         return List.of(
                 new Action.Http(Kind.PUSH, Request.put("/metrics/job/wrong", "no number\n")),

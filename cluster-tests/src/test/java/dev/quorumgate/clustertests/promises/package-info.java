@@ -1,4 +1,4 @@
-/** The comparison with earlier builds: what they offered keeps working. */
+/** Backward compatibility tests, which compare the HTTP API, CLI and metrics with those of earlier builds. */
 @NullMarked
 package dev.quorumgate.clustertests.promises;
 
