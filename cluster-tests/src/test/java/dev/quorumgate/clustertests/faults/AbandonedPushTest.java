@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a request whose client has given up does not undo a newer push.
+ * Goal: a request whose client has timed out does not undo a newer push.
  *
- * <p>Method: curl sends a request to a node that cannot answer, and gives up after two seconds. Then another node stores a
- * push to the same group, and the first node recovers.
+ * <p>Method: curl sends a request to a node that cannot respond, and times out after two seconds. Then another node
+ * stores a push to the same group, and the first node recovers.
  */
 @ClusterTest
 class AbandonedPushTest {
-    /** The default of --push.timeout, and the last try that may have begun within it. */
+    /** The default {@code --push.timeout}, plus the last attempt that may start within that timeout. */
     private static final Duration ALL_TRIES = Duration.ofSeconds(15 + 2);
 
     private static final int CURL_GAVE_UP = 28;
@@ -73,7 +73,7 @@ class AbandonedPushTest {
         assertShowsTheNewerPush(cluster);
     }
 
-    /** The first attempt is on its way to the leader, and the operating system sends lost packets again. */
+    /** The first attempt is already in flight to the leader, and the operating system retransmits its lost packets. */
     @Tag("long")
     @Test
     void anIsolatedFollowerDropsThem(TestRun run) throws Exception {
@@ -81,7 +81,7 @@ class AbandonedPushTest {
         TestCluster cluster = run.cluster().network(network).start();
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
-        // So that there is a connection.
+        // Opens the follower's connection to the leader.
         assertThat(follower.gateway().push(GROUP, "m 0\n").status()).isEqualTo(200);
         network.isolate(follower);
 
@@ -103,7 +103,7 @@ class AbandonedPushTest {
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
         follower.kill();
-        network.isolate(follower); // so that its start takes as long as the test needs
+        network.isolate(follower); // stalls its startup for as long as the test needs
         follower.start();
         Waiting.until(follower + " listens", () -> isListening(follower));
 
@@ -123,7 +123,7 @@ class AbandonedPushTest {
         assertThat(Shell.run(command).exitCode()).isEqualTo(CURL_GAVE_UP);
     }
 
-    /** Until a node has done with so many pushes and deletions, whatever became of them. */
+    /** Waits until the node has completed the given number of pushes and deletions, with any status. */
     private static void awaitAnswered(ClusterNode node, int requests) {
         Waiting.until(
                 node + " has answered " + requests + " requests",

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a node whose log is not read keeps serving, counts the dropped lines, and can still stop. */
+/** Goal: a node whose log output is never read keeps serving, counts the dropped lines, and can still shut down. */
 @Tag("long")
 @ClusterTest
 class BlockedLogTest {

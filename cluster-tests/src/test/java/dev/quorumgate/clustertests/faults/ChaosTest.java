@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: one fault after the other, on whichever node, leaves every promise standing: no push fails that is sent to a node
- * which has a majority, nothing acknowledged is lost, no scrape is wrong, the nodes end up equal.
+ * Goal: all guarantees hold through successive faults on random nodes. No push to a node with a quorum fails, no
+ * acknowledged push is lost, no scrape is incorrect, and the nodes converge.
  *
- * <p>Method: a seeded list of {@link Faults}, each ended before the next, while one load goes to the nodes that have a majority and another
- * one to all of them, and all are scraped. {@code -Dchaos.seed=N} reruns one list; how the faults meet the load differs from run to run
- * all the same. {@code scripts/chaos} runs it for as long as one likes.
+ * <p>Method: injects a seeded sequence of {@link Faults}, and heals each before the next. One workload pushes to the
+ * nodes that have a quorum, another pushes to all nodes, and all nodes are scraped. {@code -Dchaos.seed=N} repeats a
+ * sequence, but not its timing relative to the workloads. {@code scripts/chaos} runs the test for any duration.
  */
 @ClusterTest
 class ChaosTest {

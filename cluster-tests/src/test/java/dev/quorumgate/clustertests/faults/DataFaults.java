@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/** The {@link Faults} that clients cause with much data. They hit all nodes alike. */
+/** The {@link Faults} that clients cause with large amounts of data. These faults affect all nodes equally. */
 final class DataFaults {
     private static final int GROUPS = 5000;
     private static final int HISTOGRAMS = 200;
@@ -25,8 +25,8 @@ final class DataFaults {
     private DataFaults() {}
 
     /**
-     * Pushes until the first 507, and scrapes all nodes at once. Native histograms fill the heaps, because their text is short: the scrapes that the
-     * history judges go on.
+     * Pushes until the first 507, and then scrapes all nodes concurrently. Uses native histograms because their text
+     * format is short, so the scrapes of the linearizability check can continue.
      */
     static Faults.Step fillHeaps(TestCluster cluster, ClusterNode receiver) throws Exception {
         Gateway gateway = receiver.gateway();
@@ -48,11 +48,13 @@ final class DataFaults {
         return () -> {
             assertThat(ManyGroups.delete(gateway, "heap").get().status()).isEqualTo(200);
             assertThat(cluster.running()).isEqualTo(cluster.all());
-            cluster.cli().require("health", "--wait=60s"); // pushes are refused until the alarms are cleared
+            cluster.cli().require("health", "--wait=60s"); // pushes are rejected until the alarms clear
         };
     }
 
-    /** The node that is killed may be the leader. The deletion must be answered, and be complete. */
+    /**
+     * Kills a node, possibly the leader, during a large deletion. The deletion must still complete and get a response.
+     */
     static Faults.Step killDuringADeletion(TestCluster cluster, ClusterNode victim) throws Exception {
         Gateway gateway = cluster.except(victim).get(0).gateway();
         ManyGroups.push(gateway, "deleted", GROUPS);

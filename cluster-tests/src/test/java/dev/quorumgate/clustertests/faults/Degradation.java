@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A fault that a cluster can serve through.
+ * A combination of slow disks and packet loss under which a cluster must keep serving.
  *
- * @param syncMillis the fsync latency of the leader, the first follower and the second one
+ * @param syncMillis the fsync latencies of the leader, the first follower and the second follower
  * @param lossy the members whose links lose {@code lossPercent} of their packets, in each direction
- * @param dying the member that is killed ten seconds later
- * @param failuresMax how many pushes may fail at each target
+ * @param dying the member to kill ten seconds into the fault, or empty to kill none
+ * @param failuresMax the number of pushes that may fail at each target
  */
 record Degradation(
         List<Integer> syncMillis, int lossPercent, List<Place> lossy, Optional<Place> dying, int failuresMax) {
@@ -20,7 +20,7 @@ record Degradation(
         FOLLOWER,
         OTHER;
 
-        /** @param nodes in the order of these constants */
+        /** Returns the node with this role, from a list in the order of the enum constants. */
         ClusterNode in(List<ClusterNode> nodes) {
             return nodes.get(List.of(values()).indexOf(this));
         }

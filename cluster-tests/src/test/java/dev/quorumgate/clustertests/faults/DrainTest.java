@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: stopping a drained node fails no request. Load balancers avoid it, it does not lead, and it still serves clients
- * that come. The last ready node is not drained by mistake.
+ * Goal: stopping a drained node fails no request. A drained node is avoided by load balancers and gives up leadership,
+ * but still serves direct requests. The last ready node cannot be drained by accident.
  *
- * <p>Method: {@code quorumgate drain} of the leader under load, and the next leader killed; then all of them.
+ * <p>Method: drains the leader under load and kills the next leader. Other tests drain all nodes.
  */
 @ClusterTest
 class DrainTest {
@@ -57,7 +57,7 @@ class DrainTest {
                 .isEqualTo(REFUSED);
         load.awaitMore(PUSHES);
 
-        // It has to win an election, since it alone has the last push, but does not keep the office.
+        // Only the drained node has the last push, so it must win the election. It then transfers leadership.
         ClusterNode leader = TestCluster.leaderAmong(cluster.except(drained));
         ClusterNode other = cluster.except(drained).stream()
                 .filter(node -> !node.equals(leader))
@@ -103,7 +103,7 @@ class DrainTest {
                 .getAsString();
         cluster.cli().require("drain", "n3", "--force=" + clusterId);
         assertThat(cluster.node("n3").gateway().isReady()).isFalse();
-        // One of them must lead.
+        // Even if all nodes are drained, there must be a leader.
         assertThat(cluster.node("n3").gateway().push("/job/all", "m 1\n").status())
                 .isEqualTo(200);
 
@@ -113,7 +113,7 @@ class DrainTest {
         TestCluster.awaitReady(restarted);
     }
 
-    /** Kubernetes runs this command for a node that has failed its liveness probe, too. */
+    /** Kubernetes also runs {@code drain --wait} for a node that has failed its liveness probe. */
     @Tag("long")
     @Test
     void waitingForADayEndsSoonIfTheNodeIsFrozen(TestRun run) throws Exception {
@@ -126,7 +126,7 @@ class DrainTest {
         assertThat(result.err()).contains("no connection within");
     }
 
-    /** The command that Kubernetes runs before it stops a node, like an operator. */
+    /** Covers {@code drain --wait}, which Kubernetes and operators run before they stop a node. */
     @Tag("long")
     @Test
     void aStoppingNodeWaitsWhileTheOthersNeedIt(TestRun run) throws Exception {
@@ -135,7 +135,7 @@ class DrainTest {
         ClusterNode staying = cluster.node("n2");
         lost.kill();
 
-        // Both wait for longer than the 30 s after which a node without a majority may stop.
+        // Both commands wait longer than the 30 s after which a node without a quorum may stop.
         CompletableFuture<Cli.Result> other = CompletableFuture.supplyAsync(() -> drain(cluster, "n2", "--wait=38s"));
         Cli.Result needed = drain(cluster, "n3", "--wait=38s", "--allow-full-stop");
 

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An event after which three members must elect a leader, for {@code SickMemberTest} and the failover benchmark.
+ * A scenario that forces three members to elect a leader, for {@code DegradedMemberTest} and the failover benchmark.
  *
- * @param syncMillis the fsync latency of the leader, the first follower and the second one
+ * @param syncMillis the fsync latencies of the leader, the first follower and the second follower
  */
 public record Election(List<Integer> syncMillis, Event event) {
     public static final List<Election> ALL = List.of(
@@ -20,7 +20,7 @@ public record Election(List<Integer> syncMillis, Event event) {
             new Election(List.of(600, 600, 600), Event.ALL_RESTARTED),
             new Election(List.of(600, 600, 600), Event.LEADER_DRAINED));
 
-    /** The time between the slowdown and the event, in which a slow follower steps aside. */
+    /** The delay between the disk slowdown and the event, which gives a slow follower time to self-fence. */
     public static final Duration SETTLING = Duration.ofSeconds(6);
 
     public enum Event {
@@ -30,7 +30,7 @@ public record Election(List<Integer> syncMillis, Event event) {
         LEADER_DRAINED
     }
 
-    /** Causes the event. The first node must be the leader. */
+    /** Triggers the event that forces the election. The first node must be the leader. */
     public void cause(List<ClusterNode> nodes, Cli cli) throws IOException, InterruptedException {
         if (event == Event.LEADER_DRAINED) {
             cli.require("drain", nodes.get(0).name(), "--wait=40s");
@@ -38,7 +38,7 @@ public record Election(List<Integer> syncMillis, Event event) {
         kill(nodes.stream().map(ClusterNode::process).toList());
     }
 
-    /** The part of the event that is the same for any server. */
+    /** Kills the leader, or restarts all processes. This part of the event works for any kind of server. */
     public void kill(List<NodeProcess> leaderFirst) throws IOException, InterruptedException {
         leaderFirst.get(0).kill();
         if (event == Event.ALL_RESTARTED) {

@@ -30,14 +30,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Causes faults in a cluster and ends them, one at a time. */
+/** Injects faults into a cluster and heals them, one at a time. */
 final class Faults {
     private static final int ACCEPTED = 202;
     private static final int CANNOT_START = 1;
-    /** The store or the log cannot be written, or the node stops in time. */
+    /**
+     * The exit codes after a disk fault: the store or the Raft log cannot be written, or the node stopped as a
+     * precaution.
+     */
     private static final Integer[] WITHOUT_SPACE = {10, 11, 14};
 
-    /** The time within which the others go on without a sick member. */
+    /** The time within which the healthy members must resume service without a degraded member. */
     private static final Duration NOTICED = Duration.ofSeconds(10);
 
     private static final Duration SLOW_SYNC = Duration.ofSeconds(2);
@@ -46,7 +49,6 @@ final class Faults {
     private static final String LARGE_GROUP = "/job/large";
     private static final int LARGE_SERIES = 5000;
 
-    /** A kind of fault. */
     enum Kind {
         KILL,
         STOP,
@@ -70,17 +72,17 @@ final class Faults {
         LARGE_DELETION,
         LARGE_EXPIRY;
 
-        /** Whether no node can take pushes. */
+        /** Returns true if no node can accept pushes during the fault. */
         boolean stopsAllPushes() {
             return this == FULL_DISKS_IN_AN_ELECTION || this == FULL_HEAPS || this == EXCHANGED_ADDRESSES;
         }
 
-        /** Whether pushes to any node may fail until {@link Faults#begin} returns. */
+        /** Returns true if pushes to any node may fail until {@link Faults#begin} returns. */
         boolean takesTimeToNotice() {
             return this == HANGING_DISK || this == SLOW_DISK || this == IO_ERRORS;
         }
 
-        /** Whether the node can still take pushes. */
+        /** Returns true if the affected node can still accept pushes. */
         boolean leavesAMajority() {
             return EnumSet.of(CUT_LINK, UNEQUAL_DISKS, SLOW_MACHINE, SLOW_LINK, LARGE_PUSHES, LARGE_EXPIRY)
                     .contains(this);
@@ -98,14 +100,16 @@ final class Faults {
     private int traces;
     private Step end = () -> {};
 
-    /** Ends a fault. */
+    /** An action that injects or heals a fault. */
     interface Step {
         void take() throws Exception;
     }
 
     /**
-     * @param disks of all nodes, by name
-     * @param watch is to scrape a node that comes back as a new process
+     * Creates a fault injector.
+     *
+     * @param disks the disks of all nodes, by node name
+     * @param watch the scraper to which replacement nodes are added
      */
     Faults(
             TestRun run,
@@ -170,7 +174,7 @@ final class Faults {
         };
     }
 
-    /** Ends the fault that was begun last. */
+    /** Heals the most recently injected fault. */
     void end() throws Exception {
         end.take();
     }
@@ -184,7 +188,10 @@ final class Faults {
         };
     }
 
-    /** As on overloaded shared storage. No push may fail. The fault ends here, because the usual number of pushes would take minutes. */
+    /**
+     * Simulates overloaded shared storage, under which no push may fail. Heals the disks before returning, because the
+     * normal number of pushes per fault would take minutes.
+     */
     private Step slowDownAllDisks(ClusterNode victim) throws Exception {
         for (ClusterNode node : cluster.all()) {
             faultyDisks.slowDown(node, Duration.ofMillis(node.equals(victim) ? 1500 : 300 + random.nextInt(600)));
@@ -228,7 +235,7 @@ final class Faults {
         }
     }
 
-    /** Each system call waits for the tracer, and each write of the log for the disk. */
+    /** Attaches strace to the node, which slows every system call and delays every Raft log sync. */
     private Step slowDown(ClusterNode victim) throws Exception {
         NodeProcess tracer = run.process(
                 "trace-" + ++traces,
@@ -248,13 +255,13 @@ final class Faults {
         return tracer::stop;
     }
 
-    /** The node must not start on that, and must change nothing. */
+    /** Corrupts a Raft log entry. The node must fail to start, and must not modify its files. */
     private static Step damageLog(ClusterNode victim) throws Exception {
         victim.kill();
         Path segment = DamagedFiles.newest(victim.storage(), "log_.*");
         List<Long> entries = DamagedFiles.entries(segment);
         if (entries.isEmpty()) {
-            return victim::start; // it was killed when it had just made the file
+            return victim::start; // the node was killed right after creating the segment
         }
         long entry = entries.get(0);
         DamagedFiles.changeByte(segment, entry + 1);
@@ -266,7 +273,7 @@ final class Faults {
         };
     }
 
-    /** The node stops, unless an election makes it wait for the disk first. */
+    /** Fills the node's disk. The node exits, unless an election first makes it wait for disk space. */
     private Step fillDisk(ClusterNode victim) throws Exception {
         SmallDisk disk = Objects.requireNonNull(disks.get(victim.name()));
         long waitsBefore = waitsForDisk(List.of(victim));
@@ -279,12 +286,12 @@ final class Faults {
         };
     }
 
-    /** Another program keeps all disks full, and the leader is frozen until another node cannot write its term. */
+    /** Keeps all disks full, and freezes the leader until another node fails to persist its term. */
     private Step electOnFullDisks() throws Exception {
         ClusterNode leader = cluster.leader();
         List<ClusterNode> others = cluster.except(leader);
         long waitsBefore = waitsForDisk(others);
-        leader.process().pause(); // first, because it might stop for lack of space
+        leader.process().pause(); // first, because it might exit on a full disk
         for (SmallDisk disk : disks.values()) {
             disk.keepFull();
         }
@@ -300,11 +307,11 @@ final class Faults {
                 disk.free();
             }
             restartUntilReady(cluster.all());
-            cluster.cli().require("health", "--wait=30s"); // pushes are refused until the alarms are cleared
+            cluster.cli().require("health", "--wait=30s"); // pushes are rejected until the alarms clear
         };
     }
 
-    /** How often these nodes have waited to write a term. */
+    /** Returns how often the nodes have logged that they cannot persist a Raft term. */
     private static long waitsForDisk(List<ClusterNode> nodes) {
         return nodes.stream()
                 .flatMap(node -> node.log().lines().stream())
@@ -312,7 +319,7 @@ final class Faults {
                 .count();
     }
 
-    /** Starts the nodes that a full or failing disk has stopped, as a service manager does. */
+    /** Restarts the nodes that exited because of a full or failing disk, as a service manager would. */
     private static void restartUntilReady(List<ClusterNode> nodes) {
         Waiting.until(nodes + " are ready", () -> {
             boolean areReady = true;
@@ -327,7 +334,7 @@ final class Faults {
         });
     }
 
-    /** One client after the other sends large bodies, as fast as they are taken. */
+    /** Sends large pushes back to back until the fault is healed. */
     private static Step pushMuchTo(ClusterNode victim) {
         String body = IntStream.range(0, LARGE_SERIES)
                 .mapToObj(i -> "large{number=\"" + i + "\"} 1\n")
@@ -351,7 +358,7 @@ final class Faults {
         };
     }
 
-    /** The node comes back with an empty disk, and takes its own place. */
+    /** Kills the node. When the fault is healed, the node rejoins with an empty disk as its own replacement. */
     private Step loseDisk(ClusterNode victim) throws Exception {
         victim.kill();
         cluster.forget(victim);

@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a push during an election waits and gets 200, and retries between the nodes apply it only once.
+ * Goal: a push during an election waits and gets 200, and is applied only once despite retries between nodes.
  *
- * <p>Method: pushes are sent while there is no leader, or their response is lost between two nodes. A push that was applied
- * twice would show a push time after its response, or use another log index.
+ * <p>Method: sends pushes while there is no leader, or drops the response between two nodes. A push that was applied
+ * twice would have a push time later than its response, or consume an extra log index.
  */
 @ClusterTest
 class HeldPushTest {
-    /** The default of --push.timeout. */
+    /** The default {@code --push.timeout}. */
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(15);
 
     private static final int PUSHES_EACH = 10;
     private static final double NANOS_PER_SECOND = 1e9;
-    /** A time of today in seconds is a double with a resolution of a quarter of a microsecond. */
+    /** The tolerance for timestamps. Current Unix time as a double has a resolution of a quarter of a microsecond. */
     private static final double RESOLUTION = 1e-6;
 
     @Tag("long")
@@ -41,7 +41,7 @@ class HeldPushTest {
         ClusterNode leader = cluster.leader();
         leader.kill();
 
-        // There is no leader now, and the others do not know that yet.
+        // There is no leader now, and the followers have not noticed yet.
         List<Held> held = pushToEach(cluster.except(leader));
 
         assertEachAppliedOnce(held, cluster);
@@ -57,7 +57,7 @@ class HeldPushTest {
         ClusterNode leader = cluster.leader();
         leader.process().pause();
 
-        // These reach the frozen leader, which takes them off the wire only when it is continued.
+        // These pushes reach the frozen leader, which reads them only after it resumes.
         List<Held> held = pushToEach(cluster.except(leader));
         for (Held each : held) {
             each.response.join();
@@ -74,7 +74,7 @@ class HeldPushTest {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster = run.cluster()
                 .network(network)
-                .flags(TestCluster.NO_ELECTION, "--push.timeout=30s") // longer than the cut
+                .flags(TestCluster.NO_ELECTION, "--push.timeout=30s") // outlasts the partition
                 .start();
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
@@ -82,14 +82,14 @@ class HeldPushTest {
         long before = index(cluster.awaitEqualStates());
         double term = leader.gateway().nodeMetrics().valueOf("quorumgate_raft_term");
 
-        // Otherwise the third node would forward the push, and return the answer.
+        // Otherwise the third node would forward the push, and return the response.
         network.cutOneWay(cluster.followers().get(1), follower);
         network.cutOneWay(leader, follower);
         CompletableFuture<Response> push = follower.gateway().pushAsync("/job/held", "held 2\n");
         Waiting.until("the leader has applied the push", () -> value(leader, "held{instance=\"\",job=\"held\"}") == 2);
         assertThat(push).as("the answer, which cannot have arrived").isNotDone();
-        // This waits for as long as a scrape may, which is longer than one try of a push: after it the answer of the
-        // first try is of no use any more, also if it still arrives.
+        // The scrape blocks until its timeout, which outlasts one push attempt. After that, the response to the first
+        // attempt is ignored even if it arrives.
         assertThat(follower.gateway().scrapePushed().status()).isEqualTo(503);
         assertThat(push).as("the answer, which cannot have arrived").isNotDone();
         network.heal();
@@ -102,7 +102,6 @@ class HeldPushTest {
         assertThat(index(cluster.awaitEqualStates())).as("log index").isEqualTo(before + 1);
     }
 
-    /** A push on its way. */
     private record Held(
             String job, Instant sent, CompletableFuture<Response> response, CompletableFuture<Instant> answered) {
         static Held send(ClusterNode node, String job) {

@@ -19,10 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Goal: losing one node of three at any moment fails no push, loses nothing acknowledged and makes no scrape wrong.
+ * Goal: losing one of three nodes at any time fails no push, loses no acknowledged push, and causes no incorrect
+ * scrape.
  *
- * <p>Method: kill -9 of one node while clients that never try again push to the other two and all are scraped; pushes go on
- * without it, then it comes back; then everything is compared.
+ * <p>Method: kills one node with SIGKILL while non-retrying clients push to the other two and all nodes are scraped.
+ * Then restarts the node, and verifies the history and the final states.
  */
 @ClusterTest
 @Isolated("a node must catch up while the load goes on")
@@ -69,7 +70,7 @@ class KillTest {
                 .reduce("", (earlier, later) -> later);
     }
 
-    /** RocksDB's native part has 17 MB; a node that is killed often must not fill the disk with copies of it. */
+    /** RocksDB's native library is 17 MB, so a node that is killed often must not fill the disk with copies. */
     @Tag("long")
     @Test
     void aKilledNodeLeavesNoTemporaryLibrary(TestRun run) throws Exception {

@@ -23,16 +23,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: an isolated member returns soon after its network recovers, however long the failure lasted, and the cluster
- * survives the death of another member right afterwards.
+ * Goal: an isolated member recovers soon after a partition of any length heals, and the cluster survives the loss of
+ * another member right afterwards.
  *
- * <p>Method: packets to and from a follower are dropped while pushes continue, so TCP waits longer and longer before it
- * retries. Old connections would then stay silent for about as long as the failure had lasted.
+ * <p>Method: drops the packets to and from a follower while pushes continue, so that TCP backs off exponentially.
+ * Existing connections would then stall for about as long as the partition lasted.
  */
 @ClusterTest
 class LostLinkTest {
 
-    /** TCP sends again 12.6 s after it has sent first, and the next time at 25.4 s. */
+    /** Ends between two TCP retransmissions, which occur 12.6 s and 25.4 s after the first transmission. */
     private static final Duration CUT = Duration.ofSeconds(14);
 
     @Tag("long")
@@ -126,7 +126,7 @@ class LostLinkTest {
         scenario.endAndCheck();
     }
 
-    /** As a pod that is started anew: its name leads to another address, and nothing answers at the old one. */
+    /** Simulates a recreated pod: its host name resolves to a new address, and the old address does not respond. */
     @Tag("long")
     @Test
     void findsAMemberWhoseDnsNameChanged(TestRun run) throws Exception {

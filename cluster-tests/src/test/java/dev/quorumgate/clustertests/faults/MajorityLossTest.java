@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Goal: a node without a majority reports that within its timeouts, with the names of the missing members. It stays alive,
- * serves stale data only on request, and needs no restart when the others return.
+ * Goal: a node reports the loss of quorum within its timeouts, and names the missing members. The node stays alive,
+ * serves stale data only if configured to, and needs no restart when the members return.
  *
- * <p>Method: kill -9 of two nodes of three, requests to the third, then the two start again.
+ * <p>Method: kills two of three nodes with SIGKILL, sends requests to the third, and then restarts both.
  */
 @ClusterTest
 @Isolated("it measures how long answers take")
@@ -29,7 +29,7 @@ class MajorityLossTest {
     private static final String[] SHORT_TIMEOUTS = {"--push.timeout=3s", "--scrape.timeout=2s"};
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(2);
-    /** A busy machine answers late. */
+    /** The extra latency that is tolerated on a busy machine. */
     private static final Duration SLACK = Duration.ofSeconds(5);
 
     private static final String GROUP = "/job/backup";
@@ -41,7 +41,7 @@ class MajorityLossTest {
         ClusterNode survivor = cluster.followers().get(0);
         assertThat(survivor.gateway().push(GROUP, "last_success 1\n").status()).isEqualTo(200);
         killAllBut(survivor, cluster);
-        // Before, what it hands on may have been sent to the leader that was, and then it cannot say what came of it.
+        // An earlier push might be forwarded to the former leader, which would leave its outcome unknown.
         Waiting.until("it has no known leader", () -> !survivor.gateway().isReady());
 
         Response push = survivor.gateway().push(GROUP, "last_success 2\n");
@@ -73,7 +73,7 @@ class MajorityLossTest {
 
         Response push = survivor.gateway().push(GROUP, "last_success 2\n");
 
-        // Its log has the push already, which the others may get when they come back.
+        // The push is already in the leader's log, and may be replicated when the followers return.
         assertThat(push.status()).isEqualTo(504);
         assertThat(push.text()).contains("may or may not have been stored");
         assertThat(push.latency()).isLessThan(PUSH_TIMEOUT.plus(SLACK));
@@ -94,12 +94,12 @@ class MajorityLossTest {
                 .start();
         ClusterNode survivor = cluster.followers().get(0);
         assertThat(survivor.gateway().push(GROUP, "last_success 1\n").status()).isEqualTo(200);
-        // The answer came from the leader. A follower is ready once it has applied everything that was stored before
+        // The response came from the leader. A follower is ready once it has applied everything that was stored before
         // the request.
         TestCluster.awaitReady(survivor);
         killAllBut(survivor, cluster);
 
-        // It was never scraped, like a node behind a load balancer.
+        // The survivor has never been scraped, like a node behind a load balancer.
         assertMarkedAsStale(survivor, true);
         assertThat(survivor.gateway().get("/-/ready").status()).isEqualTo(503);
 
@@ -148,7 +148,7 @@ class MajorityLossTest {
     private static List<Double> valueOnEachNode(TestCluster cluster) throws Exception {
         List<Double> values = new ArrayList<>();
         for (ClusterNode node : cluster.all()) {
-            TestCluster.awaitReady(node); // they may have lost their leader again while the last of them started
+            TestCluster.awaitReady(node); // the leader may have been lost while the last node started
             values.add(Exposition.parse(node.gateway().scrapePushed().text()).value(SERIES));
         }
         return values;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Goal: acknowledged pushes are on disk, not only in memory.
  *
- * <p>Method: all three nodes end at the same time, by SIGKILL or SIGTERM, under load; then all start again.
+ * <p>Method: terminates all three nodes at once under load, with SIGKILL or SIGTERM, and then restarts them.
  */
 @ClusterTest
 class RestartAllTest {

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: all nodes are restarted, one after the other, and clients notice nothing.
+ * Goal: clients do not notice a rolling restart.
  *
- * <p>Method: what the README tells operators to do, under a load of clients that never try again and go through a load balancer
- * that asks {@code /-/ready}, while all nodes are scraped.
+ * <p>Method: follows the documented procedure while all nodes are scraped. Non-retrying clients push through a load
+ * balancer that polls {@code /-/ready}.
  */
 @ClusterTest
 class RollingRestartTest {
@@ -26,7 +26,7 @@ class RollingRestartTest {
     @Tag("long")
     @Test
     void noPushFailsAndNoScrapeIsStale(TestRun run) throws Exception {
-        // Without a delay, because the drain alone must keep clients away.
+        // No shutdown delay, because draining alone must keep clients away.
         TestCluster cluster = run.cluster().flags("--shutdown.delay=0s").start();
         Scenario scenario = Scenario.begin(run, cluster);
         LoadBalancer balancer = LoadBalancer.checking(run, cluster.all());

@@ -25,12 +25,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Three members with names and mutual TLS behind the shipped HAProxy. Each can be given any {@link Sickness} or {@link Degradation}. */
+/**
+ * A three-member cluster with host names and mutual TLS, behind the shipped HAProxy configuration. Tests can inject any
+ * {@link Sickness} or {@link Degradation} into any member.
+ */
 final class SickCluster {
     private static final Duration SLOW_SYNC = Duration.ofSeconds(2);
     /** Long enough for the node to load the certificate while it is valid. */
     private static final Duration CERTIFICATE_LIFE = Duration.ofSeconds(5);
-    /** Longer than a node holds a request. A client that waited for ever would not notice that the service is back. */
+    /**
+     * Longer than a node keeps a request pending. A client without a timeout would not notice that service has resumed.
+     */
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(8);
 
     private static final String OPERATOR = "olga";
@@ -49,7 +54,7 @@ final class SickCluster {
     private final TestCluster cluster;
     private final Balancers.Balancer balancer;
 
-    /** Starts the nodes and the balancer, which end with {@code run}. */
+    /** Starts the nodes and the load balancer, which stop when {@code run} is closed. */
     SickCluster(TestRun run) throws Exception {
         this.run = run;
         network = NamespaceNetwork.create(run);
@@ -70,7 +75,7 @@ final class SickCluster {
                             "--cluster.tls-ca-file=" + certificates.ca());
         }
         cluster = builder.build();
-        // With all names in each certificate, it is the member that notices a wrong address, and not TLS.
+        // Each certificate lists all host names, so that the member detects a wrong address, rather than TLS.
         String hosts = cluster.all().stream()
                 .map(node -> NamedNetwork.host(node.name()))
                 .collect(Collectors.joining(","));
@@ -104,7 +109,9 @@ final class SickCluster {
                 () -> balancer.metrics().scrape().text().contains("haproxy_backend_active_servers{proxy=\"ready\"} 3"));
     }
 
-    /** An impairment outlasts its cause, and would carry over into the next row. */
+    /**
+     * Waits until no node is impaired. An impairment outlasts its cause, and would carry over into the next test case.
+     */
     void awaitNoImpairment() {
         for (ClusterNode node : cluster.all()) {
             Waiting.until(
@@ -114,7 +121,7 @@ final class SickCluster {
         }
     }
 
-    /** A member that no sickness of the victim touches. */
+    /** Returns a member that is not modified by any fault injected into {@code victim}. */
     ClusterNode witness(ClusterNode victim) {
         return cluster.except(victim).get(0);
     }
@@ -128,7 +135,7 @@ final class SickCluster {
                 .with("QUORUMGATE_TLS_KEY_FILE", certificates.key(OPERATOR).toString());
     }
 
-    /** The warnings and errors of {@code doctor}, asked at this member. */
+    /** Runs {@code doctor} against the given member, and returns the warnings and errors. */
     List<String> findings(ClusterNode asked) throws IOException, InterruptedException {
         Cli.Result result = cli(asked).run("doctor", "-o", "json", "--timeout=10s");
         assertThat(result.out()).as("doctor ended with %s", result).isNotBlank();
@@ -139,7 +146,9 @@ final class SickCluster {
                 .toList();
     }
 
-    /** Returns when the fault is in effect. The result ends its cause, and starts no node. */
+    /**
+     * Injects a failure, and waits until it takes effect. The returned action removes the cause, but restarts no node.
+     */
     Faults.Step begin(Sickness sickness, ClusterNode victim) throws Exception {
         String ports = "{ %d, %d }"
                 .formatted(victim.address().raftPort(), victim.address().adminPort());
@@ -180,7 +189,11 @@ final class SickCluster {
         };
     }
 
-    /** @param nodes in the order of {@link Degradation.Place} */
+    /**
+     * Injects slow disks and packet loss, and returns the action that heals them.
+     *
+     * @param nodes the members, in the order of {@link Degradation.Place}
+     */
     Faults.Step begin(Degradation fault, List<ClusterNode> nodes) throws Exception {
         List<ClusterNode> lossy =
                 fault.lossy().stream().map(place -> place.in(nodes)).toList();
@@ -207,7 +220,10 @@ final class SickCluster {
         return () -> network.stopDropping(victim);
     }
 
-    /** The receivers drop the packets, because a sender would notice its own filter and send them again at once. */
+    /**
+     * Drops the victim's outbound packets at their receivers, because a sender would notice a local filter and
+     * retransmit immediately.
+     */
     private Faults.Step dropFrom(ClusterNode victim, String match) throws Exception {
         for (ClusterNode other : cluster.except(victim)) {
             network.drop(other, "ip saddr " + names.address(victim) + " " + match);
@@ -219,7 +235,10 @@ final class SickCluster {
         };
     }
 
-    /** Open files stay open. The standard streams use up the limit, so closing a file does not help. */
+    /**
+     * Prevents the node from opening more files. The standard streams alone reach the new limit, so closing a file does
+     * not help.
+     */
     private static Faults.Step takeDescriptors(ClusterNode victim) throws Exception {
         String pid = "--pid=" + victim.process().pid();
         String limit = Shell.require(List.of("prlimit", pid, "--nofile", "--output=SOFT", "--noheadings"))

@@ -36,14 +36,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a member that half works never stops a healthy majority. Service returns within ten seconds, nothing acknowledged is
- * lost, {@code doctor} names the member and the cause, and the member returns when the cause ends.
+ * Goal: a partially failed member never stops a healthy quorum. Service resumes within ten seconds, no acknowledged
+ * push is lost, {@code doctor} names the member and the cause, and the member recovers once the cause is removed.
  *
- * <p>Method: each {@link Sickness} goes to the leader and to a follower, under pushes and scrapes through HAProxy. The tests share
- * a cluster until one fails. {@code -Dsick.only=REGEX} selects rows by a part of their name, such as {@code HANGING_DISK on the LEADER}.
+ * <p>Method: injects each {@link Sickness} into the leader and into a follower, under pushes and scrapes through
+ * HAProxy. The tests share a cluster until a test fails. {@code -Dsick.only=REGEX} selects cases by part of their name,
+ * such as {@code HANGING_DISK on the LEADER}.
  *
- * <p>A {@link Degradation} is milder, and stepping aside must not make it worse. HAProxy and each surviving node get one push a second.
- * {@code -Dsick.build=REVISION} runs these rows on an earlier release.
+ * <p>A {@link Degradation} is milder, and self-fencing (stepping aside, in the manual) must not make it worse. HAProxy
+ * and each surviving node get one push per second. {@code -Dsick.build=REVISION} runs these cases on an earlier
+ * release.
  */
 @Tag("long")
 @ClusterTest
@@ -83,7 +85,7 @@ class SickMemberTest {
         return Stream.of(
                         fsync(300, 300, 300),
                         fsync(1500, 1500, 1500),
-                        // With 4 s, many pushes end at about the timeout of their client.
+                        // With 4 s, many pushes complete close to the client timeout.
                         fsync(4000, 4000, 4000).mayFail(15),
                         fsync(600, 0, 0),
                         fsync(1500, 0, 0),
@@ -169,7 +171,7 @@ class SickMemberTest {
         ClusterNode victim = row.role() == Role.LEADER
                 ? cluster.nodes().leader()
                 : cluster.nodes().followers().get(0);
-        // The victim is dead then, and the survivors lack DNS.
+        // NO_DNS kills the victim, so the finding names a survivor.
         ClusterNode named = row.sickness() == Sickness.NO_DNS ? cluster.witness(victim) : victim;
         String finding =
                 "(?=.*\\b" + named + "\\b).*" + Pattern.quote(row.sickness().cause()) + ".*";
@@ -184,7 +186,7 @@ class SickMemberTest {
                 .anyMatch(each -> each.matches(finding));
         run.note("doctor after %d ms: %s".formatted(millisSince(begun), findings));
         if (row.sickness() == Sickness.EXCHANGED_ADDRESSES) {
-            // Two of three members cannot be found until their names follow, so the time counts from then.
+            // Two of three members are unreachable until DNS is updated, so the recovery time counts from that update.
             heal.take();
             begun = Instant.now();
         }
@@ -215,7 +217,7 @@ class SickMemberTest {
         passed = true;
     }
 
-    /** Another leader would be no better, and a balancer without members would be worse. */
+    /** If all disks are slow, a new leader would be no better, and a load balancer without backends would be worse. */
     @ParameterizedTest(name = "each sync takes {0}")
     @ValueSource(strings = {"PT1.2S", "PT1H"})
     void nobodyStepsAsideIfAllDisksAreSick(Duration eachSync, TestRun run) throws Exception {
@@ -232,7 +234,7 @@ class SickMemberTest {
         for (ClusterNode node : nodes) {
             cluster.disks().heal(node);
         }
-        // The member that recovers last must not step aside either.
+        // The member that recovers last must not self-fence either.
         assertNobodyStepsAside(nodes, PROMISED.dividedBy(2));
         cluster.nodes().awaitAllReady();
         load.awaitMore(PUSHES);
@@ -300,7 +302,7 @@ class SickMemberTest {
     private static SickCluster healthyCluster(TestRun run) throws Exception {
         if (shared == null) {
             sharedRun = new TestRun(Path.of("SickMemberTest", "cluster-" + ++clusters));
-            ClassArchive.options(); // otherwise the first doctor would make it, within the measured time
+            ClassArchive.options(); // keeps building the archive out of the first timed doctor run
             shared = new SickCluster(sharedRun);
         }
         run.note("the logs of the nodes are in ../cluster-" + clusters);
@@ -316,7 +318,10 @@ class SickMemberTest {
         return load;
     }
 
-    /** Gives the last findings, also if none matches in time, so that the row still measures the rest. */
+    /**
+     * Polls {@code doctor} until a finding matches. Returns the last findings even after a timeout, so that the test
+     * can take its remaining measurements.
+     */
     private static List<String> awaitFinding(SickCluster cluster, ClusterNode victim, String finding) {
         Instant end = Instant.now().plus(PATIENCE);
         return Awaitility.await("doctor answers")
@@ -329,7 +334,10 @@ class SickMemberTest {
                                 || Instant.now().isAfter(end));
     }
 
-    /** Whether a push and a scrape succeed that begin some seconds after the promised time. */
+    /**
+     * Waits for a successful push and scrape that start a few seconds after the recovery deadline. Returns false on
+     * timeout.
+     */
     private static boolean awaitService(Instant begun, Timeline pushes, Timeline scrapes) {
         Instant late = begun.plus(WATCHED);
         return Awaitility.await("the service returns")

@@ -1,17 +1,17 @@
 package dev.quorumgate.clustertests.faults;
 
-/** The ways in which a member half works, each with the words by which {@code doctor} names the cause. */
+/** The ways in which a member can partially fail, each with the text that {@code doctor} reports as the cause. */
 enum Sickness {
     HANGING_DISK("its disk"),
     SLOW_DISK("its disk"),
     IO_ERRORS("Input/output error"),
     STUCK_APPLY("has applied no"),
-    /** No member can resolve a name, and then the victim is killed. */
+    /** DNS fails for all members, and then the victim is killed. */
     NO_DNS("cannot resolve"),
     EXCHANGED_ADDRESSES("this is"),
-    /** The connections of the others to the victim are dropped, while its own work. */
+    /** The victim's inbound peer connections are dropped, while its outbound connections work. */
     NO_WAY_IN("cannot reach"),
-    /** The connections of the victim are dropped, while those to it work. */
+    /** The victim's outbound peer connections are dropped, while its inbound connections work. */
     NO_WAY_OUT("no connection"),
     NO_DESCRIPTORS("Too many open files"),
     BROKEN_WEB_CONFIG("BAD_CONFIG"),

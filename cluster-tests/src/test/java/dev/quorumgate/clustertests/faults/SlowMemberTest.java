@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: slow disks and slow links make things slow, and nothing else. */
+/** Goal: slow disks and slow network links increase latency, but cause no failures. */
 @Tag("long")
 @ClusterTest
 class SlowMemberTest {
@@ -25,7 +25,7 @@ class SlowMemberTest {
     private static final int CHECKS = 40;
     private static final int MEASURED_PUSHES = 3000;
 
-    /** A healthy follower does the same work in the same time. */
+    /** Uses a healthy follower as the CPU baseline, because both followers do the same work in the same period. */
     @Test
     void aFollowerWithASlowDiskStaysReadyAndDelaysNobody(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags(TestCluster.NO_ELECTION).start();
@@ -41,7 +41,7 @@ class SlowMemberTest {
                 .orElseThrow();
         // Tracing the whole process would double its CPU time.
         SlowDisk.attach(run, slow.process().pid(), Duration.ofMillis(300));
-        // The first entries of a term cost the slow node several further syncs.
+        // The first entries of a term cost the slow node several extra syncs.
         push(leader, 1);
         TestCluster.awaitReady(slow);
         List<Boolean> ready = new ArrayList<>();
@@ -71,7 +71,7 @@ class SlowMemberTest {
     void pushesAndScrapesSucceedOnSlowLinks(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .network(SlowLinks.create(run, Duration.ofMillis(300)))
-                .flags(TestCluster.NO_ELECTION) // a candidate needs its votes within that time
+                .flags(TestCluster.NO_ELECTION) // votes must arrive within the election timeout
                 .start();
         Scenario scenario = Scenario.begin(run, cluster);
         PushLoad load = scenario.load(cluster.all());
@@ -88,7 +88,6 @@ class SlowMemberTest {
         }
     }
 
-    /** Of the node, which may be a child of the process that was started. */
     private static Duration cpu(ClusterNode node) {
         return ProcessHandle.of(node.process().pid())
                 .flatMap(process -> process.info().totalCpuDuration())

@@ -20,30 +20,30 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Goal: no scrape of any node misses a push that was acknowledged before the scrape began, not even from a leader that does
- * not know that another one was elected.
+ * Goal: no scrape misses a push that was acknowledged before the scrape started, even on a leader that does not know
+ * that it has been deposed.
  *
- * <p>Method: in each round, the leader is isolated, or stopped and continued, while all nodes are scraped continuously. The
- * others elect a leader, which acknowledges more pushes. The same rounds with a node that relies on the linearizable reads
- * of Ratis alone must find stale ones, which shows that the test can fail.
+ * <p>Method: each round isolates or freezes the leader, while all nodes are scraped continuously. The followers elect a
+ * new leader, which acknowledges more pushes. To prove that the test can fail, the same rounds must find stale reads on
+ * nodes that rely only on Ratis's linearizable reads.
  */
 @ClusterTest
 @Isolated("scrapes must arrive before the old leader notices that it is alone")
 class StaleReadTest {
     private static final int ROUNDS = 4;
     private static final int ROUNDS_LONG = 60;
-    /** Of those without our barrier; ends with the first stale read. */
+    /** The round limit for nodes without the read barrier. Their tests stop at the first stale read. */
     private static final int ROUNDS_MAX = 20;
 
     private static final int SCRAPERS_EACH = 2;
     private static final int SCRAPES_AT_ONCE = 40;
     private static final int PUSHES_MEANWHILE = 20;
-    /** Ratis answers the next read of one log index without asking anybody. */
+    /** Ratis serves a repeated read at the same log index without contacting other members. */
     private static final int SCRAPES_BEFORE_THE_FAULT = 5;
 
     private static final String SHORT_SCRAPES = "--scrape.timeout=1s";
 
-    /** What happens to the leader. */
+    /** A fault that is injected into the leader. */
     private interface Fault {
         void begin(ClusterNode leader) throws Exception;
 
@@ -99,7 +99,10 @@ class StaleReadTest {
         playUntilStale(run, cluster, cutOff(network));
     }
 
-    /** By chance: what came while it was stopped is read in any order, and the word of a new leader may be first. */
+    /**
+     * Depends on a race: a resumed leader reads its queued messages in any order, and may learn of the new leader
+     * first.
+     */
     @Tag("long")
     @Test
     void findsStaleReadsOfAFrozenLeaderWithRatisAlone(TestRun run) throws Exception {
@@ -175,8 +178,8 @@ class StaleReadTest {
         scenario.watch().awaitMore(leader, SCRAPES_BEFORE_THE_FAULT);
 
         fault.begin(leader);
-        // To the next leader itself, as soon as there is one: the other node would try the old one first, and by then
-        // that one may know.
+        // Push directly to the new leader. The other node would try the old leader first, which would give the old
+        // leader time to notice that it is deposed.
         load.resumeTo(List.of(TestCluster.leaderAmong(cluster.except(leader))));
         load.awaitMore(1);
         CompletableFuture<Void> scrapes = scenario.watch().burst(leader, SCRAPES_AT_ONCE);

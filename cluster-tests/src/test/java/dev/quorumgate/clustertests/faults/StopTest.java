@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Goal: SIGTERM and {@code /-/quit} stop a node cleanly. It transfers leadership, requests to the other nodes do not fail,
- * and the node catches up after its restart. It may be started again before it has stopped.
+ * Goal: SIGTERM and {@code /-/quit} shut a node down gracefully. The node transfers leadership, requests to other nodes
+ * do not fail, and the node catches up after a restart. The new process may start before the old process has exited.
  *
- * <p>Method: SIGTERM to the leader under a load to the others, whose log must show the transfer. A push whose body comes in
- * two parts, with {@code /-/quit} between them.
+ * <p>Method: sends SIGTERM to the leader while the followers are under load, and checks its log for the transfer.
+ * Another test calls {@code /-/quit} in the middle of a push body.
  */
 @ClusterTest
 @Isolated("a node must start within the shutdown delay of another")
@@ -125,7 +125,7 @@ class StopTest {
         try (Socket slow = new Socket(http.getHost(), http.getPort())) {
             OutputStream out = slow.getOutputStream();
             out.write(HEAD.getBytes(US_ASCII));
-            // The node has it in hand then.
+            // After 100 Continue, the node is handling the request.
             String taken = new String(slow.getInputStream().readNBytes(CONTINUE.length()), US_ASCII);
             assertThat(taken).isEqualTo(CONTINUE);
             out.write("m ".getBytes(US_ASCII));

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a wipe is atomic. No scrape of any node shows a part of it, and after its response no scrape shows an older group.
+ * Goal: a wipe is atomic. No scrape shows a partial wipe, and no scrape after the response shows an older group.
  *
- * <p>Method: groups are pushed in order, one at a time, while all nodes are scraped and different nodes get wipes. The
- * groups are numbered, so the numbers in each scrape must be consecutive, up to the last one acknowledged when the scrape
- * began. After a wipe, they must all be higher than those acknowledged before it.
+ * <p>Method: pushes numbered groups sequentially, while all nodes are scraped and different nodes receive wipes. The
+ * numbers in each scrape must be consecutive, and end with the last push acknowledged before the scrape. After a wipe,
+ * no previously acknowledged number may remain.
  */
 @ClusterTest
 class WipeTest {
@@ -72,7 +72,7 @@ class WipeTest {
         cluster.awaitEqualStates();
     }
 
-    /** On a separate thread, because the common pool may have only one on two cores. */
+    /** Sends a wipe from a new thread, because the common pool may have only one thread on two cores. */
     private static CompletableFuture<Void> wipeBy(ClusterNode node) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -88,7 +88,7 @@ class WipeTest {
                 task -> new Thread(task).start());
     }
 
-    /** The groups of one job are either all there up to the last one, or those after a wipe. */
+    /** Asserts that the group numbers are consecutive and end with {@code last}. A wipe may have removed any prefix. */
     private static void assertWithoutHole(List<Integer> shown, int last) {
         for (int i = 0; i < shown.size(); i++) {
             assertThat(shown.get(i)).as("%s of %d", shown, last).isEqualTo(last - shown.size() + 1 + i);

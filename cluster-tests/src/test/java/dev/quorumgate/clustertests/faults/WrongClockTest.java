@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: cluster time that is ahead raises an alarm, and a rewound backup ends it without losing data. */
+/**
+ * Goal: a cluster time in the future raises an alarm, and restoring a rewound backup corrects the time without data
+ * loss.
+ */
 @Tag("long")
 @ClusterTest
 class WrongClockTest {

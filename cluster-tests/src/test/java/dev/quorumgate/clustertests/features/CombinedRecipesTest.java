@@ -37,12 +37,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Goal: the manual's recipes for pushing, aggregation, OTLP and scraping give the promised result, and do not break
+ * Goal: the manual's recipes for pushing, aggregation, OTLP and scraping give the documented results, and do not break
  * each other.
  *
- * <p>Method: the recipes are read from the manual, and applied in turn to one node with TLS, basic auth and access
- * rules. They get its address, and credentials as the manual describes. After each step, the first senders run again,
- * and Prometheus must have every value and type that is expected so far.
+ * <p>Method: reads the recipes from the manual, and applies them in sequence to one node with TLS, basic auth and
+ * access rules. Each recipe gets the node's address, and credentials as the manual describes. After each step, the
+ * first senders run again, and Prometheus must have every value and type expected so far.
  */
 @ClusterTest
 @Tag("long")
@@ -183,7 +183,10 @@ class CombinedRecipesTest {
         types.put("rows_total", "counter");
     }
 
-    /** Both Micrometer processes keep running, but the first stops reporting the partition. */
+    /**
+     * Simulates a partition that moves between two Micrometer consumers. Both keep running, but the first stops
+     * reporting the partition.
+     */
     private void movePartition() throws Exception {
         addRule(OTLP, "Gauges");
         startConsumer("900", "3");
@@ -278,7 +281,7 @@ class CombinedRecipesTest {
         values.merge("rows_total{job='etl'}", 42, Integer::sum);
     }
 
-    /** These are the settings for versions before 3.8. */
+    /** Enables created timestamps and native histograms, with the settings for Prometheus versions before 3.8. */
     private void enableOptionalFeatures() throws Exception {
         String section = "Optional Prometheus features";
         String classic = find(MONITORING, section, "`(always_scrape.*?)`");
@@ -292,7 +295,7 @@ class CombinedRecipesTest {
         awaitValues(withNative, Map.of(bucket, 1, "histogram_count(java_native_bytes)", 3));
     }
 
-    /** With its default settings, Grafana calculates rates over one minute. */
+    /** Checks that the dashboard panels have data with Grafana's default rate interval of one minute. */
     private void openDashboard() throws Exception {
         Dashboard dashboard = Dashboard.shipped();
         assertThat(dashboard.withRateInterval("1m").emptyPanels(prometheus))
@@ -324,7 +327,9 @@ class CombinedRecipesTest {
                         .containsExactly((double) value)));
     }
 
-    /** Runs the manual's command in a terminal, with an editor that appends the entries of an example. */
+    /**
+     * Runs the manual's rule-editing command in a terminal, with an editor that appends the example under the heading.
+     */
     private void addRule(String page, String heading) throws Exception {
         String example = Guide.block(page, heading, "yaml");
         boolean hasList = cli.require("rules", "get").out().contains("rules:");
@@ -357,7 +362,7 @@ class CombinedRecipesTest {
         return result.output();
     }
 
-    /** Writes a file in which the manual's addresses are those of the node. */
+    /** Writes a file, replacing the manual's example addresses with the node's address. */
     private Path write(String name, String text) throws IOException {
         return Files.writeString(
                 directory.resolve(name),
@@ -372,7 +377,7 @@ class CombinedRecipesTest {
         return find(OTLP, SDK, "(?s)    (curl .*?)\n\n");
     }
 
-    /** Returns the first group of the first match after a heading. */
+    /** Returns capture group 1 of the first match after a heading in a manual page. */
     private static String find(String page, String heading, String pattern) throws IOException {
         Matcher match = Pattern.compile(pattern).matcher(Guide.textAfter(page, heading));
         assertThat(match.find()).as("%s in %s", pattern, page).isTrue();

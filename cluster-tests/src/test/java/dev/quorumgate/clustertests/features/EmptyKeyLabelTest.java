@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a total whose key has an empty label causes no duplicate series, and no difference between a loaded and a replayed state.
+ * Goal: a total whose grouping key has an empty label causes no duplicate series, and no difference between a loaded
+ * and a replayed state.
  *
- * <p>Method: the pushes and restarts that stopped all members of c7911ca1, on a new cluster.
+ * <p>Method: repeats, on a new cluster, the pushes and restarts that crashed all members at revision c7911ca1.
  */
 @Tag("long")
 @ClusterTest
@@ -53,7 +54,7 @@ class EmptyKeyLabelTest {
         assertTotal(cluster);
     }
 
-    /** Also fails if a series occurs twice. */
+    /** Asserts that the total equals the acknowledged increments, and that no series occurs twice. */
     private void assertTotal(TestCluster cluster) {
         Exposition scrape = Exposition.parse(cluster.awaitEqualStates().text());
         assertThat(scrape.samples().entrySet().stream()

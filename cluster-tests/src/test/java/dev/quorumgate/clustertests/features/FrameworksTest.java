@@ -25,14 +25,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: the recipes of {@code docs/frameworks.md} work. Method: each runs with the real framework, and only its address is replaced. */
+/**
+ * Goal: the recipes in {@code docs/frameworks.md} work.
+ *
+ * <p>Method: runs each recipe with the real framework, replacing only the gateway address.
+ */
 @ClusterTest
 @Tag("long")
 class FrameworksTest {
     private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    /** A node with the rules of a recipe, and the file with its settings for the framework. */
+    /** A node configured with a recipe's rules, and the recipe's framework settings file. */
     private record Recipe(Gateway node, Path settings) {
         static Recipe start(TestRun run, String heading, String file) throws Exception {
             String page = Files.readString(Build.root().resolve("docs/frameworks.md"));

@@ -16,7 +16,10 @@ import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: all nodes agree on jobs and deleted groups, also after failures, and report the same to the terminal and to Prometheus. */
+/**
+ * Goal: all nodes agree on jobs and deleted groups, even after failures, and report the same state to the CLI and to
+ * Prometheus.
+ */
 @ClusterTest
 class JobsTest {
     @Test

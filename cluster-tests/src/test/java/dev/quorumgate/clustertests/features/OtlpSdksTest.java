@@ -39,9 +39,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: many short processes with the SDKs of OpenTelemetry give Prometheus one correct series for each counter and histogram.
+ * Goal: many short-lived processes with OpenTelemetry SDKs give Prometheus one correct series for each counter and
+ * histogram.
  *
- * <p>Method: they export through the shipped HAProxy, while answers are lost and the leader is killed. The programs are in {@code src/test/clients}.
+ * <p>Method: the processes export through the shipped HAProxy configuration, while responses are dropped and the leader
+ * is killed. The programs are in {@code src/test/clients}.
  */
 @ClusterTest
 class OtlpSdksTest {
@@ -49,7 +51,7 @@ class OtlpSdksTest {
     private static final String FEATURES = "--enable-feature=created-timestamp-zero-ingestion,native-histograms";
     private static final int FLUSHES = 3;
 
-    /** All counters of these programs, without those of the SDK for Java about itself. */
+    /** Selects all counters of the test programs, excluding the Java SDK's internal metrics. */
     private static final String SUMS = "{job='etl',__name__=~'rows_total|step_duration_milliseconds_.*'}";
 
     private record Sender(String language, String protocol, String temporality) {}
@@ -129,7 +131,9 @@ class OtlpSdksTest {
         assertThat(prometheus.query("push_time_seconds")).hasSize(1);
     }
 
-    /** Each process observes the durations 7, 14 and 21, and the sizes 10, 100 and 1000. */
+    /**
+     * Asserts the totals, given that each process observes the durations 7, 14 and 21, and the sizes 10, 100 and 1000.
+     */
     private static void assertTotals(Prometheus prometheus, int processes) {
         Map<String, Integer> ofEach = new TreeMap<>(Map.of(
                 "rows_total{table='orders'}", 6,
@@ -210,7 +214,10 @@ class OtlpSdksTest {
         assertThat(backend.value("increase(rows_total{table='orders'}[5m])")).isGreaterThanOrEqualTo(6);
     }
 
-    /** The timeout is longer than by default, because all processes share a busy machine. Python reads it as seconds. */
+    /**
+     * Runs one exporting process. Raises the export timeout, because all processes share a busy machine. The Python SDK
+     * reads the timeout as seconds.
+     */
     private static Shell.Result export(List<String> command, Sender kind, String address)
             throws IOException, InterruptedException {
         return Shell.run(

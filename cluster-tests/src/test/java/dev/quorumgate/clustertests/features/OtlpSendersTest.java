@@ -21,11 +21,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: real senders with their quirks give the right totals, or a warning, and fail no job. */
+/**
+ * Goal: real OTLP senders, despite their quirks, produce correct totals or a warning, and never cause a job to be
+ * reported as failing.
+ */
 @ClusterTest
 @Tag("long")
 class OtlpSendersTest {
-    /** More than 1 MiB of sender memory holds. */
+    /** More processes than fit into 1 MiB of sender memory. */
     private static final int PROCESSES = 2_000;
 
     @Test
@@ -97,7 +100,7 @@ class OtlpSendersTest {
                 "the export counts", () -> assertThat(read(node, "/metrics")).containsPattern("clicks_total.* 7\n"));
     }
 
-    /** Each run observes 3, by an export and by a push. */
+    /** Each run records the value 3 in a histogram, once by OTLP export and once by push. */
     @Test
     void prometheusHasTheRightIncreaseThroughARolloutAndARollback(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
@@ -120,7 +123,7 @@ class OtlpSendersTest {
 
         assertThat(prometheus.value("sum(resets(step_bucket[5m]))")).isZero();
         for (String series : List.of("step_count", "step_bucket{le=~'5.*'}")) {
-            // Prometheus extrapolates from the last scrape to the present.
+            // Prometheus extrapolates from the last scrape to the query time.
             assertThat(prometheus.query("increase(" + series + "[5m])"))
                     .hasSize(2)
                     .allSatisfy(
@@ -144,7 +147,7 @@ class OtlpSendersTest {
         assertThat(countTwice(small, "delta")).isEqualTo(2L * PROCESSES);
     }
 
-    /** Each process increments and exports ten counters twice. Returns the total of one counter. */
+    /** Simulates processes that each increment and export ten counters twice. Returns the total of one counter. */
     private static long countTwice(Gateway node, String temporality) throws Exception {
         boolean isDelta = temporality.equals("delta");
         long start = System.currentTimeMillis();

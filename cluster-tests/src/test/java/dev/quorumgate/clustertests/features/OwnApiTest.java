@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code /api/v2} keeps the promises of the push API on three nodes. Each read shows everything that was acknowledged
- * before it on any node, and changes to several groups are atomic.
+ * Goal: {@code /api/v2} gives the same guarantees as the push API on three nodes. Each read includes every write that
+ * any node acknowledged earlier, and changes to several groups are atomic.
  */
 @ClusterTest
 class OwnApiTest {
@@ -109,7 +109,7 @@ class OwnApiTest {
         return "{\"labels\":{\"job\":\"" + job + "\"},\"method\":\"PUT\",\"body\":\"m " + value + "\\n\"}";
     }
 
-    /** The value of {@code m} of a job; empty while there is none. */
+    /** Returns the job's value of the metric {@code m}, or an empty string if the scrape lacks that series. */
     private static String value(String scrape, String job) {
         String series = "m{instance=\"\",job=\"" + job + "\"} ";
         return scrape.lines()

@@ -29,10 +29,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: cron lines and borgmatic report their runs without changes, and all nodes judge each job alike, also after restarts and a change of the
- * leader.
+ * Goal: unmodified cron jobs and borgmatic report their runs, and all nodes evaluate each job identically, even after
+ * restarts and a leader change.
  *
- * <p>Method: Debian's cron daemon and borgmatic send pings to three nodes. Other jobs fail by a rule, by a malformed push, and by never running.
+ * <p>Method: Debian's cron daemon and borgmatic send pings to three nodes. Other jobs fail by a rule, by a malformed
+ * push, and by never running.
  */
 @ClusterTest
 @Tag("long")
@@ -120,7 +121,9 @@ class RealSendersTest {
         assertThat(text(job.get("last_output"), "text")).contains("Error running actions for repository");
     }
 
-    /** Stops the daemon after the next full minute, so that the runs stay as they are. */
+    /**
+     * Runs the cron daemon until each crontab line has run, and then kills it so that the run history stops changing.
+     */
     private static void runCronOnce(TestRun run, TestCluster cluster) throws Exception {
         Object[] urls = cluster.all().stream().map(node -> node.gateway().url()).toArray();
         NodeProcess cron = CronDaemon.start(run, CRONTAB.formatted(urls));
@@ -155,7 +158,10 @@ class RealSendersTest {
         }
     }
 
-    /** The silent job misses another run each minute, so only its first one is compared. */
+    /**
+     * Returns the jobs without the data that changes over time. The overdue job misses a run every minute, so only its
+     * first run is kept.
+     */
     private static Map<String, JsonObject> lasting(Map<String, JsonObject> jobs) {
         JsonObject silent = job(jobs, "silent").deepCopy();
         silent.add("runs", silent.getAsJsonArray("runs").get(0));

@@ -39,10 +39,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Goal: the recipes of the manual report the exit code of a job and keep it. A gateway that is down neither fails the job nor delays it for long.
+ * Goal: the manual's recipes report and preserve a job's exit code. An unavailable gateway neither fails the job nor
+ * delays it for long.
  *
- * <p>Method: each recipe is read from its page, and only its address is replaced. It runs against a node, a closed port, and a port that
- * accepts connections but never answers.
+ * <p>Method: reads each recipe from its page, and replaces only the address. Each recipe runs against a node, a closed
+ * port, and a port that accepts connections but never responds.
  */
 @ClusterTest
 @Tag("long")
@@ -58,14 +59,17 @@ class RecipesTest {
     @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
     private static Gateway node;
 
-    /** A script that runs {@code backup.sh}, and the command of its shell. */
+    /** A script that runs {@code backup.sh}, and the shell command that interprets the script. */
     record Recipe(String name, List<String> shell, String script) {
         @Override
         public String toString() {
             return name + " in " + String.join(" ", shell);
         }
 
-        /** Checks that the job starts soon, and that the script ends in time with the exit code of the job. */
+        /**
+         * Runs the script, and asserts that the job starts promptly and that the script exits in time with the job's
+         * exit code.
+         */
         void run(String address, int code, Path parent) throws Exception {
             Path directory = Files.createTempDirectory(parent, "job");
             Path job = Files.writeString(
@@ -145,7 +149,7 @@ class RecipesTest {
                 .run("127.0.0.1:" + FreePorts.take(), 0, directory);
     }
 
-    /** The scripts run side by side, because each waits for its time limits. */
+    /** Runs the scripts in parallel, because each script waits for its timeouts. */
     @Test
     void runsTheJobIfTheGatewayHangs(@TempDir Path directory) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -182,7 +186,9 @@ class RecipesTest {
         }
     }
 
-    /** The values are those of the table in systemd.exec(5). The second row is a job with {@code SuccessExitStatus=3}. */
+    /**
+     * The test values come from the table in systemd.exec(5). The second row is a job with {@code SuccessExitStatus=3}.
+     */
     @ParameterizedTest(name = "{0} with the status ''{1}''")
     @CsvSource({
         "success, 0, 0",
@@ -242,7 +248,7 @@ class RecipesTest {
         assertThat(reportedExitCodes("nightly")).containsExactly(reported);
     }
 
-    /** The kernel accepts the connections, and nothing reads them. */
+    /** Opens a socket whose connections are accepted by the kernel, but never read. */
     private static ServerSocket silentGateway() throws IOException {
         return new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
     }
@@ -287,7 +293,7 @@ class RecipesTest {
         return page(page).lines().filter(condition).findFirst().orElseThrow();
     }
 
-    /** Returns the first block of a page in this language. */
+    /** Returns a manual page's first code block in the given language. */
     private static String block(String page, String language) throws IOException {
         return page(page).split("```" + language + "\n", 2)[1].split("```", 2)[0];
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: an operator loses neither permissions, totals nor edits by accident, and unattended scripts are never asked.
+ * Goal: an operator cannot accidentally lose permissions, totals or edits, and unattended scripts are never prompted.
  *
  * <p>Method: the CLI runs in a pseudo-terminal, with a shell command as its editor.
  */
@@ -121,7 +121,7 @@ class RulesEditingTest {
     void aChangeDuringTheQuestionIsNotOverwritten(String command) throws Exception {
         Files.writeString(directory.resolve("totals.yml"), TOTALS);
         Files.writeString(directory.resolve("other.yml"), EDITED);
-        // The user of the inner terminal confirms only after the question and a colleague's change.
+        // The user of the inner terminal confirms only after the prompt and a concurrent change.
         String user = "grep -qm1 warning <(tail -f log); quorumgate rules apply other.yml >/dev/null; echo y";
 
         Cli.Result result = cli.with("EDITOR", "cp totals.yml")

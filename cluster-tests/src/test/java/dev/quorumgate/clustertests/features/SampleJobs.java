@@ -37,8 +37,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A cluster with a past. The state machine applies two weeks of pushes here, and the nodes start from a backup of the result. {@code backup} and
- * {@code cleanup} are on time, and {@code invoices} has missed its last night.
+ * Starts clusters with two weeks of job history. The pushes are applied to an in-process state machine, and the nodes
+ * start from a backup of the result. {@code backup} and {@code cleanup} are on time, and {@code invoices} has missed
+ * its last nightly run.
  */
 public final class SampleJobs {
     private static final String CLUSTER = "11111111-1111-1111-1111-111111111111";
@@ -52,9 +53,10 @@ public final class SampleJobs {
     private SampleJobs() {}
 
     /**
-     * Returns the cluster when all nodes are ready.
+     * Starts a cluster with the sample jobs, and waits until all nodes are ready.
      *
-     * @param moreGroups of the jobs {@code fleet-0}, {@code fleet-1} and so on, with 300 instances each
+     * @param moreGroups the number of extra groups, spread over the jobs {@code fleet-0}, {@code fleet-1} and so on,
+     *     with 300 instances each
      */
     public static TestCluster start(TestRun run, TestCluster.Builder builder, int moreGroups) throws Exception {
         SampleJobs jobs = new SampleJobs();
@@ -63,8 +65,9 @@ public final class SampleJobs {
     }
 
     /**
-     * Adds jobs with rules and pings. {@code db-dump} did not run tonight, {@code borg} has failed with output, {@code sync-prices} has pushed a
-     * failure, {@code report} is getting slower, and the host {@code web-4} of {@code updates} is silent.
+     * Starts a cluster that also has jobs with rules and pings. {@code db-dump} missed its last run, {@code borg} has
+     * failed with output, {@code sync-prices} has pushed a failure, {@code report} is getting slower, and the host
+     * {@code web-4} of {@code updates} is overdue.
      */
     public static TestCluster startWithRuns(TestRun run, TestCluster.Builder builder) throws Exception {
         SampleJobs jobs = new SampleJobs();

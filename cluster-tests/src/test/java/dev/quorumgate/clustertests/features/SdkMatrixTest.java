@@ -34,10 +34,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: a scrape has the true values of real SDKs, also behind a Collector with the configuration of the manual.
+ * Goal: a scrape has the values that real SDKs recorded, even behind a Collector with the manual's configuration.
  *
- * <p>Method: each row is a job that runs twice, and prints lines of metric, table and value. Totals must be their sums, and the gauge must have the
- * series of the second run. {@code -Dsdks.build=REVISION -Dsdks.gauges=MODE} runs the table on an earlier release.
+ * <p>Method: each combination of SDK, temporality, resource and route is a job that runs twice, and prints the metric,
+ * table and value that it records. Totals must equal the sums of these values, and the gauge must have the series of
+ * the second run. {@code -Dsdks.build=REVISION -Dsdks.gauges=MODE} runs the matrix on an earlier release.
  */
 @Tag("long")
 @ClusterTest
@@ -45,7 +46,9 @@ class SdkMatrixTest {
     private static final String GAUGE = "size";
     private static final List<String> METRICS = List.of("rows_total", "seen_total", "steps_(count|sum)", GAUGE);
 
-    /** Only a pause separates the runs of a sender with deltas and without an id. */
+    /**
+     * The runs of a sender with delta temporality and no instance ID can be distinguished only by the gap between them.
+     */
     private static final Duration BETWEEN_RUNS = Duration.ofSeconds(151);
 
     private final Map<String, Double> truth = new TreeMap<>();

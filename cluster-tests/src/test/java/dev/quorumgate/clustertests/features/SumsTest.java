@@ -227,7 +227,10 @@ class SumsTest {
                 () -> !prometheus.query("calls_total == " + value).isEmpty());
     }
 
-    /** The range reaches from the first to the last sample of {@code timed}, so that Prometheus does not extrapolate. */
+    /**
+     * Builds an {@code increase} query whose range spans exactly the samples of {@code rangeSeries}, so that Prometheus
+     * does not extrapolate.
+     */
     private static String increase(Prometheus prometheus, String series, String timed) {
         List<Prometheus.Sample> samples = prometheus.history(timed).get(0).samples();
         long last = samples.get(samples.size() - 1).millis();

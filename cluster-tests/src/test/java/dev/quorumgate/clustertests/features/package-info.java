@@ -1,4 +1,4 @@
-/** What a Pushgateway does not have: {@code /api/v2}, jobs, rules and sums. */
+/** Tests the features that the Pushgateway lacks: {@code /api/v2}, jobs, rules and aggregation. */
 @NullMarked
 package dev.quorumgate.clustertests.features;
 
