@@ -8,7 +8,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trusts every server, for tests that reach their own machines by address. Other tests verify the certificates. */
+/**
+ * Trusts every certificate, for tests that connect to test machines by IP address. Other tests cover certificate
+ * verification.
+ */
 final class AnyCertificate extends X509ExtendedTrustManager {
     private AnyCertificate() {}
 

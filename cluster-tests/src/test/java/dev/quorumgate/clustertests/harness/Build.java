@@ -9,39 +9,39 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Where Maven has put things. */
+/** Locates the repository checkout and its Maven build artifacts. */
 public final class Build {
     private static final Path ROOT = findRoot();
 
     private Build() {}
 
-    /** The checkout. */
+    /** Returns the root directory of the checkout. */
     public static Path root() {
         return ROOT;
     }
 
-    /** The version of the packaged node. */
+    /** Returns the version of the packaged node. */
     public static String version() {
         return nodeJar().getFileName().toString().replaceAll("^quorumgate-node-|\\.jar$", "");
     }
 
-    /** This module's directory for what a build makes. */
+    /** Returns the Maven output directory of the {@code cluster-tests} module. */
     public static Path target() {
         return ROOT.resolve("cluster-tests/target");
     }
 
-    /** The packaged node with its libraries, as {@code scripts/quorumgate} runs it. */
+    /** Returns the class path of the packaged node and its libraries, as {@code scripts/quorumgate} uses it. */
     public static String nodeClassPath() {
         return nodeClassPath(ROOT.resolve("node/target"));
     }
 
-    /** The node that was packaged in a directory of Maven's, which may be another checkout's. */
+    /** Returns the class path of the node in a Maven output directory, which may belong to another checkout. */
     static String nodeClassPath(Path target) {
         Path jar = nodeJar(target);
         return jar + ":" + jar.resolveSibling("lib") + "/*";
     }
 
-    /** The packaged node. Fails when there is none, or sources were compiled after it was made. */
+    /** Returns the node's JAR. Throws unless the build output has exactly one such JAR and a {@code lib} directory. */
     static Path nodeJar() {
         return nodeJar(ROOT.resolve("node/target"));
     }
@@ -55,12 +55,14 @@ public final class Build {
         return jars.get(0);
     }
 
-    /** Puts the packaged node where {@code scripts/quorumgate} puts what it has built, so that it need not build. */
+    /**
+     * Copies the node's JAR to the path that {@code scripts/quorumgate} expects, so that the script skips its build.
+     */
     public static synchronized void publishNodeJar() {
         Path jar = nodeJar();
         Path published = jar.resolveSibling("quorumgate-node.jar");
         try {
-            // With a newer one, the scripts would make their class archives anew.
+            // A needless copy would make the scripts rebuild their class archives.
             if (!Files.exists(published) || Files.getLastModifiedTime(published).compareTo(nodeJarTime()) < 0) {
                 Files.copy(jar, published, StandardCopyOption.REPLACE_EXISTING);
             }
@@ -69,7 +71,6 @@ public final class Build {
         }
     }
 
-    /** When the packaged node was made. */
     static FileTime nodeJarTime() {
         try {
             return Files.getLastModifiedTime(nodeJar());

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Many clients that arrive within a second. Each opens a connection, sends one request, and does not retry. One thread plays all of them, so
- * that they take little from the servers on the same cores.
+ * Simulates many clients that arrive within one second. Each client opens a connection, sends one request, and does not
+ * retry. A single thread drives all clients, to leave the shared cores to the servers.
  */
 public final class Burst {
     private static final long ARRIVAL_NANOS = Duration.ofSeconds(1).toNanos();
@@ -36,9 +36,9 @@ public final class Burst {
     private Burst() {}
 
     /**
-     * Sends the requests to the servers in turn, and waits for all answers.
+     * Sends the requests to the servers round-robin, and waits for all responses.
      *
-     * @param requests returns the bytes for the number of a client
+     * @param requests maps a client's index to its raw request
      */
     public static Burst run(List<InetSocketAddress> servers, int clients, IntFunction<byte[]> requests)
             throws IOException {
@@ -47,12 +47,12 @@ public final class Burst {
         return burst;
     }
 
-    /** Returns the body of a usual push. */
+    /** Returns a typical push body with ten gauges. */
     public static String tenGauges() {
         return TEN_GAUGES;
     }
 
-    /** Returns the push of ten gauges to the group of a client. */
+    /** Builds a raw request that pushes ten gauges to the client's group. */
     public static byte[] push(int client, String... headers) {
         return request("PUT", "/metrics/job/batch/instance/host-" + client, TEN_GAUGES, headers);
     }
@@ -65,7 +65,9 @@ public final class Burst {
         return (head + "Content-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns how many clients got each answer: "200", another status with its text, or the failure of the connection. */
+    /**
+     * Returns the number of clients per outcome: a 2xx status, another status with its body, or a connection failure.
+     */
     public Map<String, Integer> answers() {
         return responses;
     }
@@ -77,7 +79,7 @@ public final class Burst {
                 .sum();
     }
 
-    /** Returns the longest time from the moment when a client was due until its answer. */
+    /** Returns the longest time from a client's scheduled start to its response. */
     public Duration slowest() {
         return Duration.ofNanos(slowestNanos);
     }
@@ -143,7 +145,7 @@ public final class Burst {
             }
         }
 
-        /** These answers are short, and arrive in one piece. */
+        /** Reads the response, which is short enough to arrive in a single read. */
         private void read() throws IOException {
             ByteBuffer bytes = ByteBuffer.allocate(2048);
             int length = channel.read(bytes);

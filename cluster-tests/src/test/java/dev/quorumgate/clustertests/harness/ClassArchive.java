@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's classes as the JVM keeps them once they are loaded (class data sharing). Made once for each build of the node by
- * the training run of the launcher, so it has the classes of leaders, followers and gRPC clients. It halves the time of a start.
+ * The node's class data sharing (CDS) archive, which halves startup time. The launcher's training run creates the
+ * archive once per build, so it covers leaders, followers and gRPC clients.
  */
 public final class ClassArchive {
     private static final String TRAINING_RUN = "dev.quorumgate.app.TrainingRun";
@@ -19,11 +19,12 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** Options of a JVM that uses it. */
+    /** Returns the JVM options that enable the archive, and creates the archive if necessary. */
     public static synchronized List<String> options() {
         if (options == null) {
             try {
-                // A JVM that cannot use it starts without; tests want to see what the node writes and nothing else.
+                // A JVM that cannot use the archive must start without a warning, because tests check the node's
+                // output.
                 options = List.of("-Xshare:auto", "-XX:SharedArchiveFile=" + make(), "-Xlog:cds*=off:stderr");
             } catch (IOException e) {
                 throw new IllegalStateException("cannot make a class archive of the node", e);

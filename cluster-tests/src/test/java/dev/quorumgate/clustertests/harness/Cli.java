@@ -14,9 +14,9 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The packaged command line. Each run is a separate process. Immutable; calls may overlap. */
+/** Runs the packaged CLI, each command in a separate process. Immutable and thread-safe. */
 public final class Cli {
-    /** Of verbs that are not told theirs: a busy machine takes long to start them. */
+    /** The default command timeout, which allows for slow startup on a busy machine. */
     public static final String TIMEOUT = "60s";
 
     private final Path temporary;
@@ -27,14 +27,14 @@ public final class Cli {
         this.environment = Map.copyOf(environment);
     }
 
-    /** What one run left. */
+    /** The exit code, standard output and standard error of a command. */
     public record Result(int exitCode, String out, String err) {
-        /** Its standard output, which must be one JSON object. */
+        /** Parses standard output, which must be one JSON object. */
         public JsonObject json() {
             return JsonParser.parseString(out).getAsJsonObject();
         }
 
-        /** Its standard output, which must be one mapping of YAML, as the same in JSON. */
+        /** Parses standard output, which must be one YAML mapping, into a JSON tree. */
         public JsonObject yaml() {
             Object tree = new Yaml(new SafeConstructor(new LoaderOptions())).load(out);
             return new GsonBuilder().serializeNulls().create().toJsonTree(tree).getAsJsonObject();
@@ -47,9 +47,9 @@ public final class Cli {
     }
 
     /**
-     * A command line that gets its endpoints from the environment.
+     * Creates a CLI that gets its endpoints from the environment.
      *
-     * @param endpoints {@code host:port} of the admin ports; none for the default
+     * @param endpoints the admin addresses as {@code host:port}, or an empty list for the default
      */
     public static Cli of(TestRun run, List<String> endpoints) {
         return new Cli(
@@ -59,27 +59,28 @@ public final class Cli {
                         : Map.of("QUORUMGATE_ENDPOINTS", String.join(",", endpoints), "QUORUMGATE_TIMEOUT", TIMEOUT));
     }
 
-    /** The same, with one more environment variable. */
+    /** Returns a copy of this CLI with an additional environment variable. */
     public Cli with(String variable, String value) {
         Map<String, String> more = new HashMap<>(environment);
         more.put(variable, value);
         return new Cli(temporary, more);
     }
 
-    /** Runs a verb, whatever its exit code. */
+    /** Runs a command without checking its exit code. */
     public Result run(String... arguments) throws IOException, InterruptedException {
         return runWith("", arguments);
     }
 
-    /** Runs a verb with something on its standard input. */
+    /** Runs a command with the given standard input. */
     public Result runWith(String input, String... arguments) throws IOException, InterruptedException {
         return execute(command(arguments), input);
     }
 
     /**
-     * Runs a shell line, which may call {@code quorumgate}, in a pseudo-terminal. All output is in {@link Result#out}.
+     * Runs a shell command, which may call {@code quorumgate}, in a pseudo-terminal. All output is in
+     * {@link Result#out}.
      *
-     * @param typed what the user types
+     * @param typed the user's keyboard input
      */
     public Result runInTerminal(String line, String typed) throws IOException, InterruptedException {
         String function = command().stream()
@@ -88,7 +89,7 @@ public final class Cli {
         return with("SHELL", "/bin/bash").execute(List.of("script", "-qec", function + line, "/dev/null"), typed);
     }
 
-    /** The command line for these arguments, without the environment. */
+    /** Returns the full command line for the arguments, without the environment. */
     public List<String> command(String... arguments) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(JavaCommand.of(temporary, ClassArchive.options(), Build.nodeClassPath()));
@@ -105,7 +106,7 @@ public final class Cli {
         return new Result(outputs.exitCode(), outputs.out(), outputs.err());
     }
 
-    /** Runs a verb that must succeed. */
+    /** Runs a command, and throws if its exit code is not 0. */
     public Result require(String... arguments) throws IOException, InterruptedException {
         Result result = run(arguments);
         if (result.exitCode() != 0) {
@@ -114,7 +115,7 @@ public final class Cli {
         return result;
     }
 
-    /** Applies a rules document, which must succeed. */
+    /** Applies a rules document, and throws if the command fails. */
     public Result applyRules(String yaml) throws IOException, InterruptedException {
         Result result = runWith(yaml, "rules", "apply", "-");
         if (result.exitCode() != 0) {

@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.harness;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A member of a cluster: its process, where it is reached, and its data. */
+/** A member of a test cluster, with its process, addresses, HTTP client and data directory. */
 public record ClusterNode(String name, NodeProcess process, NodeAddress address, Gateway gateway, Path storage) {
     public boolean isRunning() {
         return process.isRunning();
@@ -13,7 +13,7 @@ public record ClusterNode(String name, NodeProcess process, NodeAddress address,
         process.start();
     }
 
-    /** SIGKILL. */
+    /** Kills the node with SIGKILL. */
     public void kill() throws InterruptedException {
         process.kill();
     }

@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Directories made and deleted as a whole. */
+/** Creates, lists and deletes directory trees. */
 public final class Directories {
     private Directories() {}
 
@@ -26,9 +26,9 @@ public final class Directories {
         }
     }
 
-    /** Deletes a directory with all that is in it, if it exists. */
+    /** Deletes a directory recursively, if it exists. */
     public static void delete(Path directory) {
-        // A process that has just stopped may still create or delete a file meanwhile.
+        // A process that has just been stopped may still create or delete files.
         Waiting.until(directory + " is gone", () -> {
             try (Stream<Path> files = Files.walk(directory)) {
                 List<Path> deepestFirst =
@@ -43,7 +43,10 @@ public final class Directories {
         });
     }
 
-    /** Unmounts the disks that an interrupted test has left in its directory, which could not be deleted otherwise. */
+    /**
+     * Unmounts the file systems that an interrupted test left under the directory, so that the directory can be
+     * deleted.
+     */
     static void unmountBelow(Path directory) {
         Path mounts = Path.of("/proc/mounts");
         if (!Files.exists(directory) || !Files.exists(mounts)) {
@@ -63,14 +66,14 @@ public final class Directories {
         }
     }
 
-    /** Deletes all that is in a directory, which may be where a disk is mounted. */
+    /** Deletes a directory's contents but not the directory, which may be a mount point. */
     public static void empty(Path directory) throws IOException {
         try (Stream<Path> children = Files.list(directory)) {
             children.toList().forEach(Directories::delete);
         }
     }
 
-    /** All files below a directory that a running node uses, without those that it deletes or renames meanwhile. */
+    /** Lists all files under a directory, skipping files that a running node deletes or renames concurrently. */
     public static List<Path> filesBelow(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {

@@ -4,13 +4,16 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The samples of a scrape in text format, by series as it is written there. */
+/** The sample values of a text-format scrape, keyed by the series exactly as the scrape spells it. */
 public record Exposition(Map<String, Double> samples) {
     public Exposition {
         samples = Collections.unmodifiableMap(samples);
     }
 
-    /** Reads what a node wrote. A line that is no sample of the form {@code series value}, or comes twice, is an error. */
+    /**
+     * Parses a scrape. Throws if a series occurs twice, or if a line is neither a comment nor of the form
+     * {@code series value}.
+     */
     public static Exposition parse(String text) {
         Map<String, Double> samples = new LinkedHashMap<>();
         text.lines().filter(line -> !line.startsWith("#")).forEach(line -> {
@@ -22,7 +25,7 @@ public record Exposition(Map<String, Double> samples) {
         return new Exposition(samples);
     }
 
-    /** The value of a series in its canonical spelling. */
+    /** Returns the value of a series, which must be spelled exactly as in the scrape. */
     public double value(String series) {
         Double value = samples.get(series);
         if (value == null) {
@@ -31,7 +34,7 @@ public record Exposition(Map<String, Double> samples) {
         return value;
     }
 
-    /** The value of the one series of a metric. */
+    /** Returns the value of a metric that must have exactly one series. */
     public double valueOf(String metric) {
         return samples.entrySet().stream()
                 .filter(sample ->

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** The product with a bug: a changed copy of {@code CommandExecutor} comes first on its class path. */
+/** Quorumgate with an injected bug: a patched copy of {@code CommandExecutor} comes first on the class path. */
 public final class FaultyBuild implements Program {
     private static final String SOURCE = "node/src/main/java/dev/quorumgate/state/apply/CommandExecutor.java";
     private static final String APPLY = "public static Transition apply(";
@@ -33,9 +33,10 @@ public final class FaultyBuild implements Program {
     }
 
     /**
-     * Compiles the bug.
+     * Compiles a build with an injected bug.
      *
-     * @param statements run after each entry; they see {@code view}, {@code batch} and the resulting view {@code next}
+     * @param statements Java code to run after each log entry, which can use {@code view}, {@code batch} and the
+     *     resulting state view {@code next}
      */
     public static FaultyBuild with(TestRun run, String statements) throws IOException {
         String source = Files.readString(Build.root().resolve(SOURCE));
@@ -71,7 +72,7 @@ public final class FaultyBuild implements Program {
         return command(temporary, "serve");
     }
 
-    /** Runs a verb of the command line with the same bug. */
+    /** Runs a CLI command with the injected bug. */
     public Cli.Result run(String... arguments) throws IOException, InterruptedException {
         Shell.Outputs outputs = Shell.run(new ProcessBuilder(command(classes, arguments)), "");
         return new Cli.Result(outputs.exitCode(), outputs.out(), outputs.err());

@@ -5,14 +5,14 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Free ports of this machine, each returned only once. They are below the range for outgoing connections, because the system
- * could use one of those while the node that it belongs to is down.
+ * Allocates free local ports, each only once. The ports are below the ephemeral range, because the system could assign
+ * an ephemeral port to an outgoing connection while its node is down.
  */
 public final class FreePorts {
     private static final int LOWEST = 12_000;
     private static final int COUNT = 20_000;
 
-    /** Two test runs at a time begin at different places. */
+    /** Starts at an offset derived from the PID, so that concurrent test runs use different ports. */
     private static final AtomicInteger given =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 331 % COUNT));
 
@@ -24,7 +24,7 @@ public final class FreePorts {
             try (ServerSocket probe = new ServerSocket(port)) {
                 return probe.getLocalPort();
             } catch (IOException e) {
-                // taken
+                // the port is in use
             }
         }
         throw new IllegalStateException("no free port from " + LOWEST + " on");

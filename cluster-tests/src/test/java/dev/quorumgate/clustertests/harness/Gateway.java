@@ -14,9 +14,9 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A node as its clients see it. Nothing is ever tried a second time. Calls may overlap. */
+/** An HTTP client for a node or load balancer. Never retries. Thread-safe. */
 public final class Gateway {
-    /** Longer than any time-out of a node: it is the node that must end the waiting. */
+    /** Longer than any timeout of a node, so that the node times out first. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String PUSHED = "/metrics?collect%5B%5D=pushed";
@@ -40,7 +40,7 @@ public final class Gateway {
         this.headers = headers;
     }
 
-    /** For a client with TLS that accepts any certificate, and sends {@code USER:PASSWORD}. */
+    /** Creates a TLS client that trusts any certificate, and uses basic auth with {@code USER:PASSWORD}. */
     public static Gateway secured(URI base, String credentials) {
         String encoded = Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
         return new Gateway(
@@ -54,44 +54,43 @@ public final class Gateway {
         return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(5));
     }
 
-    /** The same, for a client that gives up after this time. */
+    /** Returns a copy of this client with the given request timeout. */
     public Gateway withTimeout(Duration timeout) {
         return new Gateway(client, base, timeout, headers);
     }
 
-    /** {@code http://host:port}. */
+    /** Returns the base URL, such as {@code http://host:port}. */
     public String url() {
         return base.toString();
     }
 
-    /** PUT: replaces the group, {@code /job/x/name/value}. */
+    /** Replaces a group with PUT. The group is given as a path, such as {@code /job/x/name/value}. */
     public Response push(String group, String body) throws IOException, InterruptedException {
         return send(pushRequest(group, body));
     }
 
-    /** PUT, without waiting for the answer. */
+    /** Replaces a group with PUT, without waiting for the response. */
     public CompletableFuture<Response> pushAsync(String group, String body) {
         return sendAsync(pushRequest(group, body));
     }
 
-    /** POST: replaces the metrics of the same names in the group. */
+    /** Pushes with POST, which replaces only the group's metrics with the same names. */
     public Response pushAdd(String group, String body) throws IOException, InterruptedException {
         return send(request("/metrics" + group).POST(BodyPublishers.ofString(body)));
     }
 
-    /** PUT of a body in another format. */
+    /** Replaces a group with PUT, using the given content type. */
     public Response push(String group, String contentType, byte[] body) throws IOException, InterruptedException {
         return send(
                 request("/metrics" + group).header("Content-Type", contentType).PUT(BodyPublishers.ofByteArray(body)));
     }
 
-    /** PUT with an idempotency key, by a client that gives up after this time. */
+    /** Pushes with PUT, an idempotency key and the given request timeout. */
     public Response pushWithKey(String group, String body, String key, Duration timeout)
             throws IOException, InterruptedException {
         return send(pushRequest(group, body).header("Idempotency-Key", key).timeout(timeout));
     }
 
-    /** POST of any body to any path. */
     public Response post(String path, String contentType, String body) throws IOException, InterruptedException {
         return send(request(path).header("Content-Type", contentType).POST(BodyPublishers.ofString(body)));
     }
@@ -100,13 +99,13 @@ public final class Gateway {
         return send(request("/metrics" + group).DELETE());
     }
 
-    /** Sends a request without changes to its path. */
+    /** Sends a request with the path exactly as given. */
     public Response send(String method, String path, String body) throws IOException, InterruptedException {
         BodyPublisher publisher = body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body);
         return send(request(path).method(method, publisher));
     }
 
-    /** Sends a request without a body, and does not wait for the answer. */
+    /** Sends a request without a body, and does not wait for the response. */
     public CompletableFuture<Response> sendAsync(String method, String path) {
         return sendAsync(request(path).method(method, BodyPublishers.noBody()));
     }
@@ -115,17 +114,17 @@ public final class Gateway {
         return send(request(path));
     }
 
-    /** A scrape in one of the formats that {@code accept} names. */
+    /** Sends a GET request with the given {@code Accept} header. */
     public Response get(String path, String accept) throws IOException, InterruptedException {
         return send(request(path).header("Accept", accept));
     }
 
-    /** All that a Prometheus would get. */
+    /** Scrapes both the pushed metrics and the node metrics, as Prometheus does. */
     public Response scrape() throws IOException, InterruptedException {
         return get("/metrics");
     }
 
-    /** The pushed series alone: the same bytes on every node at one log index. */
+    /** Scrapes only the pushed metrics. All nodes return identical bytes at the same log index. */
     public Response scrapePushed() throws IOException, InterruptedException {
         return get(PUSHED);
     }
@@ -134,7 +133,7 @@ public final class Gateway {
         return sendAsync(request(PUSHED));
     }
 
-    /** What the node says of itself. */
+    /** Scrapes and parses the node's internal metrics. */
     public Exposition nodeMetrics() throws IOException, InterruptedException {
         Response response = get(NODE);
         if (response.status() != 200) {
@@ -147,7 +146,7 @@ public final class Gateway {
         return isOk("/-/ready");
     }
 
-    /** Whether the node leads, and a majority has just confirmed that. */
+    /** Returns true if a quorum has just confirmed that the node is the leader. */
     public boolean isLeader() throws InterruptedException {
         return isOk("/-/leader");
     }
@@ -156,7 +155,7 @@ public final class Gateway {
         try {
             return get(path).status() == 200;
         } catch (IOException e) {
-            return false; // it does not run
+            return false; // the node is down
         }
     }
 

@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Command lines of JVMs that are cheap to start: many of them share two cores. */
+/** Builds JVM command lines that are tuned for cheap startup, because many JVMs share two cores. */
 public final class JavaCommand {
     private static final int FIRST_TO_ASK_FOR_NATIVE_ACCESS = 22;
     private static final int FIRST_WITHOUT_GC_LOCKER = 25;
 
     private JavaCommand() {}
 
-    /** The JVM that runs the tests, with its options; the main class and its arguments follow. */
+    /** Returns a command line for the JDK that runs the tests. The caller appends the main class and its arguments. */
     public static List<String> of(Path temporary, List<String> options, String classPath) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

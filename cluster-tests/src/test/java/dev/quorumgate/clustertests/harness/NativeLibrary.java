@@ -12,15 +12,15 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * RocksDB's native library, unpacked once for all nodes of these tests: it is 17 MB, and a node that unpacks it for itself takes
- * a fifth more time to start. Nodes of packages and images, which other tests start, do that.
+ * Unpacks RocksDB's 17 MB native library once for all test nodes, because unpacking adds 20 % to a node's startup time.
+ * Nodes that tests start from packages and images still unpack the library themselves.
  */
 final class NativeLibrary {
     private static @Nullable String option;
 
     private NativeLibrary() {}
 
-    /** Option of a JVM that finds it. */
+    /** Returns the JVM option that puts the unpacked library on the library path. */
     static synchronized String option() {
         if (option == null) {
             option = "-Djava.library.path=" + unpack();

@@ -3,26 +3,26 @@ package dev.quorumgate.clustertests.harness;
 import java.io.IOException;
 import java.util.List;
 
-/** What the members of a cluster talk over. */
+/** The network that connects the members of a test cluster. */
 public interface Network {
-    /** Makes a place for a node. */
+    /** Adds a node to the network, and returns its address. */
     NodeAddress join(String node) throws IOException, InterruptedException;
 
-    /** The address by which the other members know a node. */
+    /** Returns the address at which the other members reach a node. */
     default NodeAddress advertised(String node, NodeAddress address) {
         return address;
     }
 
-    /** The prefix that makes a command run on the machine of that node. */
+    /** Returns the prefix that runs a command on the node's simulated host. */
     default List<String> commandPrefix(String node) {
         return List.of();
     }
 
-    /** Flags by which a node listens elsewhere than the others reach it. */
+    /** Returns the flags that a node needs if its listen address differs from its advertised address. */
     default List<String> flags(String node) {
         return List.of();
     }
 
-    /** All on 127.0.0.1. */
+    /** The network in which all nodes listen on 127.0.0.1. */
     Network LOOPBACK = node -> NodeAddress.onLoopback();
 }

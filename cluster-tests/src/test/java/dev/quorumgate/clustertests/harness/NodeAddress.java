@@ -2,9 +2,9 @@ package dev.quorumgate.clustertests.harness;
 
 import java.net.URI;
 
-/** Where a node listens, and is reached by its clients and the other members. */
+/** The host and ports at which clients and other members reach a node. */
 public record NodeAddress(String host, int httpPort, int raftPort, int adminPort) {
-    /** An address on this machine, with free ports. */
+    /** Returns a loopback address with free ports. */
     public static NodeAddress onLoopback() {
         return new NodeAddress("127.0.0.1", FreePorts.take(), FreePorts.take(), FreePorts.take());
     }
@@ -25,7 +25,7 @@ public record NodeAddress(String host, int httpPort, int raftPort, int adminPort
         return URI.create("http://" + http());
     }
 
-    /** As in {@code --cluster.initial-members}. */
+    /** Formats this address as an entry of {@code --cluster.initial-members}. */
     public String member(String name) {
         return name + "=" + raft() + ":" + adminPort;
     }

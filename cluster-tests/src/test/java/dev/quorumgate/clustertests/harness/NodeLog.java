@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a node has written to both streams, over all its starts. */
+/** A node's combined standard output and standard error, across restarts. */
 public final class NodeLog {
     private final Path file;
     private volatile long beginOfLife;
@@ -20,27 +20,27 @@ public final class NodeLog {
         return file;
     }
 
-    /** From here on the lines are those of the next start. */
+    /** Records the offset at which the output of the next process begins. */
     void beginLife() {
         beginOfLife = read().length;
     }
 
-    /** All lines since the first start. */
+    /** Returns all lines since the first startup. */
     public List<String> lines() {
         return lines(read(), 0);
     }
 
-    /** The lines since the latest start. */
+    /** Returns the lines since the latest startup. */
     public List<String> linesOfThisLife() {
         return lines(read(), beginOfLife);
     }
 
-    /** Whether a line since the latest start has {@code text} in it. */
+    /** Returns true if a line since the latest startup contains {@code text}. */
     public boolean says(String text) {
         return linesOfThisLife().stream().anyMatch(line -> line.contains(text));
     }
 
-    /** Waits until a line since the latest start has {@code text} in it. */
+    /** Waits until a line since the latest startup contains {@code text}. */
     public void awaitSaying(String text) {
         Waiting.until(file.getFileName() + " says '" + text + "'", () -> says(text));
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One real node, or another program that a test runs beside it: started and stopped as often as wanted. */
+/** A restartable operating system process: a node, or another program that a test runs. */
 public final class NodeProcess {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -19,7 +19,7 @@ public final class NodeProcess {
     private final NodeLog log;
     private @Nullable Process process;
 
-    /** Processes that outlive their test would disturb the next one; those of a test run that is broken off end here. */
+    /** Kills the process if the test run is aborted, because a leftover process would disturb later tests. */
     private @Nullable Thread endWithThisJvm;
 
     NodeProcess(String name, List<String> command, Path log) {
@@ -59,7 +59,7 @@ public final class NodeProcess {
         Runtime.getRuntime().addShutdownHook(endWithThisJvm);
     }
 
-    /** Kills the process with SIGKILL, together with the processes that it has started, as nginx does. */
+    /** Kills the process and its descendants, such as nginx workers, with SIGKILL. */
     public void kill() throws InterruptedException {
         Process killed = current();
         List<ProcessHandle> workers = killed.descendants().toList();
@@ -70,18 +70,18 @@ public final class NodeProcess {
                 "what " + this + " has started is gone", () -> workers.stream().noneMatch(ProcessHandle::isAlive));
     }
 
-    /** SIGTERM, without waiting for the end. */
+    /** Sends SIGTERM without waiting for the process to exit. */
     public void terminate() {
         current().destroy();
     }
 
-    /** SIGTERM; waits for the end and gives the exit code. */
+    /** Sends SIGTERM, waits for the process to exit, and returns the exit code. */
     public int stop() throws InterruptedException {
         terminate();
         return awaitExit();
     }
 
-    /** SIGSTOP: returns when not one of its threads runs any more. */
+    /** Sends SIGSTOP, and waits until all threads of the process have stopped. */
     public void pause() throws IOException, InterruptedException {
         assumeTrue(Files.isDirectory(Path.of("/proc/self/task")), "skipped: pausing a node needs /proc");
         long pid = current().pid();
@@ -89,12 +89,12 @@ public final class NodeProcess {
         Waiting.until(this + " stands still", () -> allThreadsStopped(pid));
     }
 
-    /** SIGCONT. */
+    /** Resumes a paused process with SIGCONT. */
     public void resume() throws IOException, InterruptedException {
         Shell.require(List.of("kill", "-CONT", Long.toString(current().pid())));
     }
 
-    /** Waits for the end and gives the exit code; 137 after SIGKILL. */
+    /** Waits for the process to exit, and returns the exit code, which is 137 after SIGKILL. */
     public int awaitExit() throws InterruptedException {
         Process ending = current();
         if (!ending.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
@@ -108,7 +108,6 @@ public final class NodeProcess {
         return process != null && process.isAlive();
     }
 
-    /** Makes sure that it does not run any more. */
     public void end() throws InterruptedException {
         if (isRunning()) {
             kill();
@@ -133,7 +132,7 @@ public final class NodeProcess {
             try {
                 Runtime.getRuntime().removeShutdownHook(endWithThisJvm);
             } catch (IllegalStateException e) {
-                // the hooks run already
+                // the JVM is already shutting down
             }
             endWithThisJvm = null;
         }
@@ -143,14 +142,14 @@ public final class NodeProcess {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             for (Path thread : threads.toList()) {
                 String stat = Files.readString(thread.resolve("stat"));
-                // The state follows the name, which may have anything in it, also parentheses.
+                // The state follows the thread name, which may itself contain parentheses.
                 if (stat.charAt(stat.lastIndexOf(')') + 2) != 'T') {
                     return false;
                 }
             }
             return true;
         } catch (IOException e) {
-            return false; // a thread ended while we looked: not all had been stopped
+            return false; // a thread has just exited, so not all were stopped
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code quorumgate serve} as an earlier revision of this repository has it. */
+/** Runs {@code quorumgate serve} from an earlier revision of this repository. */
 public final class OlderBuild implements Program {
     private static final Duration BUILDING_MAX = Duration.ofMinutes(15);
 
@@ -19,7 +19,10 @@ public final class OlderBuild implements Program {
         this.checkout = checkout;
     }
 
-    /** Builds a revision, once for all runs. If that is impossible, the test is skipped, or fails in CI. */
+    /**
+     * Builds a revision, and caches the result across test runs. If the build is impossible, the test is skipped, or
+     * fails in CI.
+     */
     public static OlderBuild of(String revision) throws IOException, InterruptedException {
         return of(revision, Build.root(), Build.target().resolve("older"), System.getenv());
     }
@@ -47,7 +50,10 @@ public final class OlderBuild implements Program {
         return new OlderBuild(checkout);
     }
 
-    /** The profiles leave out the checks. Maven 3 only warns if a revision lacks one of them. */
+    /**
+     * Exports and packages a revision, with Maven profiles that skip the checks. Maven 3 only warns if the revision
+     * lacks a profile.
+     */
     private static Shell.Result build(String root, String revision, Path directory)
             throws IOException, InterruptedException {
         Directories.delete(directory);
@@ -58,12 +64,12 @@ public final class OlderBuild implements Program {
         return Shell.run(List.of("bash", "-c", line, "build", root, revision, directory.toString()), BUILDING_MAX);
     }
 
-    /** The directory with the files of that revision. */
+    /** Returns the directory that contains the revision's files. */
     public Path checkout() {
         return checkout;
     }
 
-    /** The packaged node of that revision, with its libraries. */
+    /** Returns the class path of the revision's packaged node and its libraries. */
     public String classPath() {
         return Build.nodeClassPath(checkout.resolve("node/target"));
     }

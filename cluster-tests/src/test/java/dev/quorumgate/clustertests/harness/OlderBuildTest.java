@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
-/** Goal: no test of an upgrade passes without its older build. */
+/** Goal: an upgrade test cannot pass if its older build is unavailable. */
 class OlderBuildTest {
     private static final Map<String, String> CI = Map.of("CI", "true");
 
@@ -30,7 +30,7 @@ class OlderBuildTest {
                 .hasMessageContaining("no revision missing");
     }
 
-    /** The second call also shows that the failed build was not kept. */
+    /** The second call also verifies that the failed build was not cached. */
     @Test
     void aFailedBuildSkipsTheTestOrFailsItInCi(@TempDir Path repository, @TempDir Path builds) throws Exception {
         String commitNothing = "cd \"$1\" && git init && git -c user.name=test -c user.email=test@example.org"

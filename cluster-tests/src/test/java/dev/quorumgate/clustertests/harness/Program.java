@@ -6,21 +6,21 @@ import java.util.List;
 /** The program that the members of a cluster run. It gets all settings as flags of {@code quorumgate serve}. */
 public interface Program {
     /**
-     * The command line, to which the flags are appended.
+     * Returns the command line, to which the caller appends the flags.
      *
-     * @param temporary directory for what the program writes beside its data; exists
+     * @param temporary an existing directory for the program's temporary files
      */
     List<String> command(Path temporary);
 
-    /** The product, as packaged. */
+    /** The packaged Quorumgate build of this checkout. */
     Program QUORUMGATE = new QuorumgateProgram(List.of());
 
-    /** The product, with another heap than the usual 256 MiB. */
+    /** Returns Quorumgate with the given maximum heap size instead of the default 256 MiB. */
     static Program withHeap(String size) {
         return new QuorumgateProgram(List.of("-Xmx" + size));
     }
 
-    /** A class of these tests with a {@code main} method. */
+    /** Returns a program that runs the {@code main} method of a test class. */
     static Program ofTests(Class<?> mainClass) {
         return new TestProgram(mainClass);
     }

@@ -4,15 +4,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code quorumgate serve} of this checkout. */
+/** Runs {@code quorumgate serve} from this checkout. */
 public final class QuorumgateProgram implements Program {
     public static final String MAIN_CLASS = "dev.quorumgate.app.Main";
 
     private final List<String> options;
 
-    /**
-     * @param options of the JVM, after the usual ones
-     */
+    /** Creates a program whose JVM gets {@code options} after the default options. */
     QuorumgateProgram(List<String> options) {
         this.options = List.copyOf(options);
     }

@@ -4,12 +4,12 @@ import java.net.http.HttpHeaders;
 import java.time.Duration;
 
 /**
- * What a node answered.
+ * An HTTP response from a node.
  *
- * @param latency from the moment before the request was sent until the whole answer was there
+ * @param latency the time from just before sending the request until the complete response arrived
  */
 public record Response(int status, HttpHeaders headers, String text, Duration latency) {
-    /** Value of a header, or nothing. */
+    /** Returns the first value of a header, or an empty string if the header is absent. */
     public String header(String name) {
         return headers.firstValue(name).orElse("");
     }

@@ -9,25 +9,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Programs that are run to their end. */
+/** Runs external programs to completion. */
 public final class Shell {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private Shell() {}
 
-    /** What a program left: its exit code, and what it wrote to both streams. */
+    /** A program's exit code, and its combined standard output and standard error. */
     public record Result(int exitCode, String output) {
         public boolean succeeded() {
             return exitCode == 0;
         }
     }
 
-    /** Runs a program; whatever its exit code. */
+    /** Runs a program without checking its exit code. */
     public static Result run(List<String> command) throws IOException, InterruptedException {
         return run(command, Map.of(), "");
     }
 
-    /** Runs a program that may take long; whatever its exit code. */
+    /** Runs a program with a custom timeout, without checking its exit code. */
     public static Result run(List<String> command, Duration patience) throws IOException, InterruptedException {
         Outputs outputs = run(new ProcessBuilder(command).redirectErrorStream(true), "", patience);
         return new Result(outputs.exitCode(), outputs.out());
@@ -42,17 +42,19 @@ public final class Shell {
         return new Result(outputs.exitCode(), outputs.out());
     }
 
-    /** What a program left: its exit code and each of its streams; the second is empty where the first has both. */
+    /**
+     * A program's exit code and separate output streams. {@code err} is empty if standard error was redirected to
+     * standard output.
+     */
     record Outputs(int exitCode, String out, String err) {}
 
-    /** Runs a program to its end. */
     static Outputs run(ProcessBuilder builder, String input) throws IOException, InterruptedException {
         return run(builder, input, PATIENCE);
     }
 
     private static Outputs run(ProcessBuilder builder, String input, Duration patience)
             throws IOException, InterruptedException {
-        // Uses files, because a pipe that is not read would stop the program.
+        // Uses files, because an unread pipe would block the program.
         Path out = Files.createTempFile("shell", ".out");
         Path err = Files.createTempFile("shell", ".err");
         Path given = Files.createTempFile("shell", ".in");
@@ -79,7 +81,7 @@ public final class Shell {
         return Files.readString(file, StandardCharsets.UTF_8);
     }
 
-    /** Runs a program that must succeed; gives what it wrote. */
+    /** Runs a program and returns its output. Throws if the exit code is not 0. */
     public static String require(List<String> command) throws IOException, InterruptedException {
         Result result = run(command);
         if (!result.succeeded()) {
@@ -89,7 +91,7 @@ public final class Shell {
         return result.output();
     }
 
-    /** Whether a program of this name is to be had. */
+    /** Returns true if an executable with this name is on the {@code PATH}. */
     public static boolean has(String program) {
         for (String directory : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
             if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, program))) {

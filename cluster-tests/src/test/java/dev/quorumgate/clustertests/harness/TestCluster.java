@@ -12,11 +12,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * A cluster of several nodes, named n1, n2 and so on. Tests may add and remove members; methods for all nodes use the
- * current ones. The cluster ends with its test. Calls may overlap.
+ * A cluster of node processes named n1, n2 and so on, which stop when the test ends. Tests may add and remove members,
+ * and methods for all nodes use the current members. Thread-safe.
  */
 public final class TestCluster {
-    /** For tests in which the leader must not change by itself, however long a busy machine delays it. */
+    /** A long election timeout, for tests in which delays on a busy machine must not cause a leader change. */
     public static final String NO_ELECTION = "--raft.election-timeout=5s";
 
     private final Builder plan;
@@ -27,19 +27,19 @@ public final class TestCluster {
         this.nodes = new ConcurrentSkipListMap<>(nodes);
     }
 
-    /** Nodes with other flags than this class would give them. {@code plan} returns those of a node that joins later. */
+    /** Creates a cluster from nodes with custom flags. The builder configures only the nodes that join later. */
     public static TestCluster of(Builder plan, List<ClusterNode> nodes) {
         return new TestCluster(plan, nodes.stream().collect(Collectors.toMap(ClusterNode::name, node -> node)));
     }
 
-    /** Says what a cluster is to be like. */
+    /** Configures the size, program, network and flags of a test cluster. */
     public static final class Builder {
         private final TestRun run;
         private int count = 3;
         private Program program = Program.QUORUMGATE;
         private Network network = Network.LOOPBACK;
         private final List<String> flags = new ArrayList<>(
-                // The second one is only for tests that look at responses during that time.
+                // Only tests that check responses during shutdown need a shutdown delay.
                 List.of("--raft.election-timeout=1000ms", "--shutdown.delay=0s"));
 
         private final Map<String, List<String>> ownFlags = new TreeMap<>();
@@ -54,7 +54,7 @@ public final class TestCluster {
             return this;
         }
 
-        /** Flags for all nodes, in addition to those that make them a cluster, or instead of earlier ones of the same name. */
+        /** Adds flags for all nodes, replacing earlier flags of the same name. */
         public Builder flags(String... more) {
             add(flags, List.of(more));
             return this;
@@ -71,19 +71,19 @@ public final class TestCluster {
             return flag.split("=", 2)[0];
         }
 
-        /** Flags for one node, in addition to those for all. */
+        /** Adds flags for one node, on top of the flags for all nodes. */
         public Builder flagsOf(String node, String... more) {
             ownFlags.computeIfAbsent(node, name -> new ArrayList<>()).addAll(List.of(more));
             return this;
         }
 
-        /** The prefix of the command of one node, and of those that join in its place. */
+        /** Sets the command prefix of one node and of its replacements. */
         public Builder prefixOf(String node, List<String> prefix) {
             ownPrefixes.put(node, prefix);
             return this;
         }
 
-        /** Without the flags that make tests short. */
+        /** Clears the common flags, including the test defaults that shorten timeouts. */
         public Builder flagsOfTheProduct() {
             flags.clear();
             return this;
@@ -99,7 +99,7 @@ public final class TestCluster {
             return this;
         }
 
-        /** The cluster, none of its nodes started. */
+        /** Creates the cluster without starting its nodes. */
         public TestCluster build() throws IOException, InterruptedException {
             Map<String, NodeAddress> addresses = new TreeMap<>();
             for (int i = 1; i <= count; i++) {
@@ -116,7 +116,7 @@ public final class TestCluster {
             return new TestCluster(this, nodes);
         }
 
-        /** The cluster, all of it ready. */
+        /** Starts the cluster, and waits until all nodes are ready. */
         public TestCluster start() throws IOException, InterruptedException {
             TestCluster cluster = build();
             cluster.startAll();
@@ -124,7 +124,7 @@ public final class TestCluster {
             return cluster;
         }
 
-        /** Starts a cluster of one node. Its name lets it run beside the other clusters of a test. */
+        /** Starts a single-node cluster. A distinct node name lets it coexist with the test's other clusters. */
         public ClusterNode startSingle(String name) throws IOException, InterruptedException {
             NodeAddress address = network.join(name);
             ClusterNode node =
@@ -140,8 +140,10 @@ public final class TestCluster {
         }
 
         /**
-         * @param label names the process, its log and its directory for temporary files
-         * @param place where it runs in the network
+         * Creates a node without starting it.
+         *
+         * @param label the name of the process, its log and its temporary directory
+         * @param place the name of the node's host in the network
          */
         private ClusterNode node(
                 String name, String label, String place, NodeAddress address, Path storage, List<String> membership) {
@@ -163,17 +165,16 @@ public final class TestCluster {
     }
 
     /**
-     * A new node that is not started yet, with an empty directory and the addresses of the running members. From now on, it
-     * belongs to the cluster.
+     * Adds a node with an empty data directory, configured to join the running members. Does not start the node.
      *
-     * @param flags additional flags, after those for all nodes
+     * @param flags additional flags, which override the common flags
      */
     public ClusterNode join(String name, String... flags) throws IOException, InterruptedException {
         String label = freeLabel(name);
         return joining(name, label, label, plan.network.join(label), plan.run.directory(label), flags);
     }
 
-    /** A node that is to join in the place of the one of this name, at an address and with a directory that the test chooses. */
+    /** Adds a replacement for the named node, with the given address and data directory. Does not start the node. */
     public ClusterNode joinAt(NodeAddress address, Path storage, String name, String... flags) {
         return joining(name, freeLabel(name), name, address, storage, flags);
     }
@@ -193,7 +194,9 @@ public final class TestCluster {
         return node;
     }
 
-    /** A name may come back with another directory; its process and its log are others then. */
+    /**
+     * Returns an unused process name, because a node that rejoins under its old name needs a separate process and log.
+     */
     private String freeLabel(String name) {
         String label = name;
         for (int i = 2; plan.run.hasProcess(label); i++) {
@@ -202,17 +205,20 @@ public final class TestCluster {
         return label;
     }
 
-    /** Takes a node out of what this cluster means by all of its nodes; whether it runs or not. */
+    /** Removes a node from this object's node list, without stopping the node or changing the Raft membership. */
     public void forget(ClusterNode node) {
         nodes.values().remove(node);
     }
 
-    /** From now on another process is the node of this name. */
+    /** Replaces a node in this object's node list. */
     public void exchange(ClusterNode old, ClusterNode coming) {
         nodes.replaceAll((label, node) -> node.equals(old) ? coming : node);
     }
 
-    /** Replaces a stopped first member by one that runs another program, with the same address and data. It is not started. */
+    /**
+     * Replaces a stopped initial member with a node that runs another program on the same address and data. Does not
+     * start the node.
+     */
     public ClusterNode withProgram(ClusterNode old, Program program) {
         ClusterNode coming = plan.program(program)
                 .node(
@@ -226,7 +232,7 @@ public final class TestCluster {
         return coming;
     }
 
-    /** The command line, with the endpoints of all running nodes. */
+    /** Returns a CLI with the endpoints of all running nodes. */
     public Cli cli() {
         return Cli.of(
                 plan.run, running().stream().map(node -> node.address().admin()).toList());
@@ -259,12 +265,11 @@ public final class TestCluster {
         return nodes.values().stream().filter(ClusterNode::isRunning).toList();
     }
 
-    /** All nodes but {@code one}. */
     public List<ClusterNode> except(ClusterNode one) {
         return nodes.values().stream().filter(node -> !node.equals(one)).toList();
     }
 
-    /** Starts what does not run. */
+    /** Starts every node that is not running. */
     public void startAll() throws IOException {
         for (ClusterNode node : nodes.values()) {
             if (!node.isRunning()) {
@@ -273,17 +278,17 @@ public final class TestCluster {
         }
     }
 
-    /** One node, as in {@code member replace}. */
+    /** Formats a node as an argument of {@code member replace}. */
     public String member(ClusterNode node) {
         return plan.network.advertised(node.name(), node.address()).member(node.name());
     }
 
-    /** All nodes, as in {@code --cluster.initial-members}. */
+    /** Formats all nodes as the value of {@code --cluster.initial-members}. */
     public String members() {
         return nodes.values().stream().map(this::member).collect(Collectors.joining(","));
     }
 
-    /** Waits until each node has just heard from a majority that it is current. */
+    /** Waits until each node is ready, which means that a quorum has confirmed that the node is up to date. */
     public void awaitAllReady() {
         nodes.values().forEach(TestCluster::awaitReady);
     }
@@ -297,12 +302,12 @@ public final class TestCluster {
         });
     }
 
-    /** The leader, confirmed by a majority just now; waits until there is one. */
+    /** Waits for a leader that a quorum confirms, and returns that node. */
     public ClusterNode leader() {
         return leaderAmong(all());
     }
 
-    /** The one of {@code candidates} that leads; waits until that is so. Nodes that stand still must not be among them. */
+    /** Waits until exactly one candidate is the leader, and returns that node. No candidate may be paused. */
     public static ClusterNode leaderAmong(List<ClusterNode> candidates) {
         List<ClusterNode> leaders = new ArrayList<>();
         Waiting.until("one of " + candidates + " leads", () -> {
@@ -317,15 +322,15 @@ public final class TestCluster {
         return leaders.get(0);
     }
 
-    /** The running nodes that do not lead. */
+    /** Waits for a leader, and returns the other running nodes. */
     public List<ClusterNode> followers() {
         ClusterNode leader = leader();
         return running().stream().filter(node -> !node.equals(leader)).toList();
     }
 
     /**
-     * Waits until all running nodes serve the same log index, and checks that they then serve the same bytes and hash. Gives
-     * what they serve.
+     * Waits until all running nodes serve the same log index, asserts that their scrapes and state hashes are
+     * identical, and returns the scrape.
      */
     public Response awaitEqualStates() {
         List<Response> scrapes = new ArrayList<>();

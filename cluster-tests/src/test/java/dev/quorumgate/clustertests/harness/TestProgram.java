@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A class of these tests with a {@code main} method, with the libraries of the node. */
+/** Runs the {@code main} method of a test class, with the node's libraries on the class path. */
 final class TestProgram implements Program {
     private final Class<?> mainClass;
 

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What one test starts and where it puts it. All of it ends with the test: processes first, then networks, in reverse order.
- * Logs stay in {@code target/logs/TestClass/test}; data stays in {@code target/data/TestClass/test} when the test failed.
+ * Owns the processes, networks and directories of one test, and releases them in reverse order when the test ends. Logs
+ * are kept in {@code target/logs/TestClass/test}. Data is kept in {@code target/data/TestClass/test} only if the test
+ * failed.
  */
 public final class TestRun implements AutoCloseable {
     private static final int EVIDENCE_LINES = 25;
@@ -27,12 +28,16 @@ public final class TestRun implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private boolean failed;
 
-    /** Something to be done when the test ends. */
+    /** An action that may throw, such as a cleanup at the end of a test. */
     public interface Step {
         void take() throws Exception;
     }
 
-    /** @param name directory of the test below those of all logs and all data */
+    /**
+     * Creates empty log and data directories for a test.
+     *
+     * @param name the test's path under {@code target/logs} and {@code target/data}
+     */
     public TestRun(Path name) {
         this.name = name;
         this.logs = Build.target().resolve("logs").resolve(name);
@@ -44,26 +49,28 @@ public final class TestRun implements AutoCloseable {
         Directories.create(data);
     }
 
-    /** A cluster of this test's own. */
+    /** Returns a builder for a cluster that belongs to this test. */
     public TestCluster.Builder cluster() {
         return new TestCluster.Builder(this);
     }
 
-    /** The directory for what this test writes beside its nodes. */
+    /** Returns a subdirectory of the test's data directory, creating it if necessary. */
     public Path directory(String name) {
         Path directory = data.resolve(name);
         Directories.create(directory);
         return directory;
     }
 
-    /** A node with exactly these flags; not started yet. */
+    /** Creates a node process with exactly these flags, without starting it. */
     public NodeProcess node(String name, List<String> flags) {
         List<String> command = new ArrayList<>(Program.QUORUMGATE.command(temporary(name)));
         command.addAll(flags);
         return process(name, command);
     }
 
-    /** A node that may not write where its user has no permission to: root may, unless that power is taken from it. */
+    /**
+     * Creates a node process that is subject to file permissions. Under root, drops the capability that overrides them.
+     */
     public NodeProcess nodeWithoutPower(String name, List<String> flags) {
         List<String> command = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
@@ -75,12 +82,11 @@ public final class TestRun implements AutoCloseable {
         return process(name, command);
     }
 
-    /** The temporary directory of a node. */
     public Path temporary(String node) {
         return directory(node + ".tmp");
     }
 
-    /** A process that is ended with the test; not started yet. */
+    /** Creates a process that is killed when the test ends. Does not start the process. */
     public NodeProcess process(String name, List<String> command) {
         NodeProcess node = new NodeProcess(name, command, logs.resolve(name + ".log"));
         nodes.add(node);
@@ -88,23 +94,23 @@ public final class TestRun implements AutoCloseable {
         return node;
     }
 
-    /** Whether a process of this name was made. */
+    /** Returns true if a process with this name has been created, whether or not it is running. */
     public boolean hasProcess(String name) {
         return nodes.stream().anyMatch(node -> node.name().equals(name));
     }
 
-    /** Runs {@code step} when the test ends, before the steps that were added earlier. */
+    /** Registers an action to run when the test ends. Actions run in reverse order of registration. */
     public void atEnd(Step step) {
         steps.push(step);
     }
 
-    /** Tells what a test found, on the console and in the file {@code notes} beside the logs. */
+    /** Prints a test observation, and appends it to the file {@code notes} in the log directory. */
     public void note(String text) {
         System.out.println(name + ": " + text);
         log("notes", text);
     }
 
-    /** Appends a text to a file beside the logs. */
+    /** Appends a line to a file in the log directory. */
     public void log(String file, String text) {
         try {
             Files.writeString(logs.resolve(file), text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -113,7 +119,7 @@ public final class TestRun implements AutoCloseable {
         }
     }
 
-    /** Keeps the data, and gives the last lines of each log. */
+    /** Marks the test as failed, so that its data is kept, and returns the last lines of each log. */
     String evidenceOfFailure() {
         failed = true;
         return "logs in " + logs + ", data in " + data + "\n"

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Provides a {@link TestRun} for each test, and for the class if a {@code @BeforeAll} method needs one, and ends it with the
- * test. Adds the last log lines of each node to a failure.
+ * Provides a {@link TestRun} to each test and to {@code @BeforeAll} methods, and closes it afterwards. Attaches the
+ * last log lines of each node to a test failure.
  */
 final class TestRunExtension
         implements ParameterResolver, TestExecutionExceptionHandler, LifecycleMethodExecutionExceptionHandler {
     private static final Namespace NAMESPACE = Namespace.create(TestRunExtension.class);
 
-    /** The nodes' own words, as a part of the stack trace of a failure. */
+    /** Carries the nodes' last log lines into the stack trace of a test failure. */
     private static final class NodesSaid extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -75,7 +75,7 @@ final class TestRunExtension
         return context.getStore(NAMESPACE);
     }
 
-    /** {@code TestClass/testMethod}, with the display name's words where one method has several invocations. */
+    /** Returns {@code TestClass/testMethod}, followed by the display name if the method has several invocations. */
     private static Path directoryName(ExtensionContext context) {
         String className = context.getRequiredTestClass().getSimpleName();
         String method = context.getTestMethod().map(each -> each.getName()).orElse("all");

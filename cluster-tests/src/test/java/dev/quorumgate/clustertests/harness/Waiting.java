@@ -6,14 +6,16 @@ import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
-/** Waiting for a condition with a deadline that only a broken node reaches. */
+/** Polls for conditions, with a timeout that only a broken node should reach. */
 public final class Waiting {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(25);
 
     private Waiting() {}
 
-    /** Waits until the condition holds; {@code what} describes it in a failure. An exception ends the wait. */
+    /**
+     * Waits until the condition holds. The description appears in the timeout message. An exception aborts the wait.
+     */
     public static void until(String what, Callable<Boolean> condition) {
         Awaitility.await(what)
                 .atMost(PATIENCE)
@@ -22,12 +24,12 @@ public final class Waiting {
                 .until(condition);
     }
 
-    /** Only for times that are part of a fault or of a promise. */
+    /** Waits until the given time. Use only for delays that are part of a fault or of a product guarantee. */
     public static void until(Instant time) {
         until("it is " + time, () -> Instant.now().isAfter(time));
     }
 
-    /** Until the assertions pass. */
+    /** Retries the assertions until they pass. */
     public static void untilAsserted(String what, ThrowingRunnable assertions) {
         Awaitility.await(what)
                 .atMost(PATIENCE)

@@ -1,6 +1,6 @@
 /**
- * Real nodes as processes, and what drives them from outside: clusters, networks, signals, an HTTP client. Knows nothing of
- * the product but its command line and its HTTP. Start at {@link dev.quorumgate.clustertests.harness.TestCluster}.
+ * Runs real nodes as processes, and drives them from outside with networks, signals and an HTTP client. Relies only on
+ * the product's command line and HTTP API. Start at {@link dev.quorumgate.clustertests.harness.TestCluster}.
  */
 @NullMarked
 package dev.quorumgate.clustertests.harness;

@@ -10,7 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 
-/** The core API of Kubernetes, through {@code kubectl proxy}. */
+/** A client for the Kubernetes core API, through {@code kubectl proxy}. */
 final class ApiServer {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -21,7 +21,11 @@ final class ApiServer {
         return send("GET", path, "{}");
     }
 
-    /** @param body JSON, in which names need no quotes */
+    /**
+     * Sends a request, and parses the response.
+     *
+     * @param body lenient JSON, in which field names need no quotes
+     */
     static JsonObject send(String method, String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:8001/api/v1/" + path))
                 .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
@@ -37,7 +41,7 @@ final class ApiServer {
                 .getAsJsonObject();
     }
 
-    /** Returns a field as text, or an empty text. */
+    /** Returns a string field, or an empty string if the field is absent. */
     static String text(JsonObject object, String key) {
         return object.has(key) ? object.get(key).getAsString() : "";
     }

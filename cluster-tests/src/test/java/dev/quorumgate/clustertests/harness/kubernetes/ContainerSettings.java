@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Turns a container of a pod into the variables of the script {@code container}, and fills its volumes. */
+/** Converts a pod's container spec into variables for the {@code container} script, and populates the pod's volumes. */
 record ContainerSettings(JsonObject pod, int number, JsonObject container) {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
 
@@ -43,12 +43,14 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
                 .toAbsolutePath();
     }
 
-    /** HAProxy is that of this machine, with the command and the stop signal of its image. */
+    /**
+     * Returns true for an HAProxy container, which runs the host's HAProxy with the image's command and stop signal.
+     */
     boolean isHaProxy() {
         return text(container(), "image").matches("(docker\\.io/library/)?haproxy:.*");
     }
 
-    /** Reads the config maps again, as at each start of a container. */
+    /** Writes the settings file. Rereads the ConfigMaps, as Kubernetes does at each container startup. */
     void write() throws IOException, InterruptedException {
         JsonObject security = at(pod, "spec", "securityContext");
         Map<String, List<String>> settings =

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** Jobs on all machines that push to the service in turn, each to a new group, and never retry. */
+/**
+ * Simulates batch jobs that push to the Kubernetes service from each machine in rotation. Each push creates a new
+ * group, and is never retried.
+ */
 public final class Jobs {
     private static final int PUSHES_MAX = 10_000;
 
@@ -28,7 +31,10 @@ public final class Jobs {
     private final List<String> failed = new CopyOnWriteArrayList<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    /** Waits until each machine reaches the gateway. Nodes without users ignore the password, which is that of the chart's example. */
+    /**
+     * Waits until each machine reaches the gateway. Uses the password of the Helm chart's example, which nodes without
+     * basic auth ignore.
+     */
     public Jobs(Kubernetes cluster) throws IOException, InterruptedException {
         this.cluster = cluster;
         this.url = "http://batch:change-me@"
@@ -36,7 +42,7 @@ public final class Jobs {
         awaitGateway();
     }
 
-    /** Pushes while an operator acts. Then checks that no push has failed, and that all are stored. */
+    /** Pushes continuously while the action runs, and then asserts that all pushes succeeded and are stored. */
     public void pushDuring(TestRun.Step action) throws Exception {
         ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
         Future<?> pushing = thread.scheduleWithFixedDelay(this::push, 0, 300, TimeUnit.MILLISECONDS);

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Stands in for the kubelets of all machines, and for a provisioner of volumes. It runs in the directory and the network of the cluster. */
+/**
+ * Simulates the kubelets of all machines, and a volume provisioner. Runs in the test cluster's directory and network
+ * namespace.
+ */
 public final class Kubelet {
     static final String READY = "the kubelets are running";
 

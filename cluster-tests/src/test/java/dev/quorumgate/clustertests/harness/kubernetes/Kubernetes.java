@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A Kubernetes with the machines m1, m2 and so on. The logs of its programs and pods are in the data directory of the test. */
+/**
+ * A Kubernetes test cluster with the machines m1, m2 and so on. The logs of its components and pods are in the test's
+ * data directory.
+ */
 public final class Kubernetes {
     private final TestRun run;
     private final Path directory;
@@ -34,7 +37,7 @@ public final class Kubernetes {
         this.inside = inside;
     }
 
-    /** Starts it, or skips the test. */
+    /** Starts the cluster, or skips the test if a prerequisite is missing. */
     public static Kubernetes start(TestRun run, int machines) throws IOException, InterruptedException {
         assumeTrue(
                 Shell.has("nft")
@@ -81,13 +84,13 @@ public final class Kubernetes {
         return machines;
     }
 
-    /** Runs a line of bash in the checkout, as an operator of this cluster. */
+    /** Runs a bash command in the checkout as a cluster operator, without checking the exit code. */
     public Shell.Result attempt(String line) throws IOException, InterruptedException {
         return Shell.run(Stream.concat(inside.stream(), Stream.of("bash", "-e", "-o", "pipefail", "-c", line))
                 .toList());
     }
 
-    /** Runs a line that must succeed, and returns its output. */
+    /** Runs a bash command that must succeed, and returns its output. */
     public String run(String line) throws IOException, InterruptedException {
         long begun = System.nanoTime();
         Shell.Result result = attempt(line);
@@ -101,24 +104,24 @@ public final class Kubernetes {
         return Guide.read(Build.root().resolve("docs/kubernetes.md")).commands(section);
     }
 
-    /** Runs all commands of such a section, and notes their output, which the guide quotes. */
+    /** Runs all commands in a section of {@code docs/kubernetes.md}, and logs their output, which the guide quotes. */
     public void follow(String section) throws IOException, InterruptedException {
         for (String line : commands(section)) {
             run.note(run(line));
         }
     }
 
-    /** Changes values of the release, and returns what Helm says. */
+    /** Changes values of the Helm release, and returns Helm's output. */
     public String upgrade(String options) throws IOException, InterruptedException {
         return run("helm upgrade quorumgate docker/helm/quorumgate --reuse-values " + options);
     }
 
-    /** Waits until all pods have their newest values and are ready. */
+    /** Waits until all pods are updated and ready. */
     public void awaitRollout() throws IOException, InterruptedException {
         run("kubectl rollout status statefulset/quorumgate && kubectl rollout status daemonset/quorumgate-balancer");
     }
 
-    /** Returns all that the pods of this name and their hooks have printed. */
+    /** Returns the output of all pods with this name, including their hooks. */
     public String log(String pod) throws IOException {
         return Files.readString(directory.resolve("pods").resolve(pod).resolve("log"));
     }

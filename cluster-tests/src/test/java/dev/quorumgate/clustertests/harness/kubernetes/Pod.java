@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The life of a pod: after the init containers, its first container is started, probed for readiness, restarted when it ends, and stopped after its preStop hook. */
+/**
+ * Simulates the lifecycle of a pod. After the init containers, the first container is started, probed for readiness,
+ * restarted when it exits, and stopped after its preStop hook.
+ */
 final class Pod implements Runnable {
     private static final int RESTART_SECONDS = 10;
 
@@ -29,7 +32,7 @@ final class Pod implements Runnable {
     private final String address;
     private final CountDownLatch deleted = new CountDownLatch(1);
 
-    /** @param number the last part of its addresses */
+    /** Creates a pod whose IP addresses end in {@code number}. */
     Pod(JsonObject pod, int number) {
         this.pod = pod;
         this.settings = new ContainerSettings(
@@ -64,7 +67,7 @@ final class Pod implements Runnable {
         }
     }
 
-    /** Runs each init container once, with the programs of this machine. Returns whether all succeeded. */
+    /** Runs each init container once, using the host's programs. Returns true if all succeeded. */
     private boolean initialize() throws IOException, InterruptedException {
         for (JsonObject container : list(at(pod, "spec"), "initContainers")) {
             new ContainerSettings(pod, settings.number(), container).write();

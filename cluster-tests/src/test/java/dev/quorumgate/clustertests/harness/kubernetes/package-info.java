@@ -1,4 +1,4 @@
-/** Runs the real control plane of Kubernetes, with a stand-in for the kubelets. */
+/** Runs a real Kubernetes control plane with simulated kubelets. */
 @NullMarked
 package dev.quorumgate.clustertests.harness.kubernetes;
 

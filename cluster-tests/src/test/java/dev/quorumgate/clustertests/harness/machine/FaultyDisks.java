@@ -18,23 +18,23 @@ public final class FaultyDisks {
         this.library = library;
     }
 
-    /** Compiles the library; skips the test where that cannot be done. */
+    /** Compiles the fault injection library, or skips the test if there is no C compiler. */
     public static FaultyDisks create(TestRun run) throws IOException, InterruptedException {
         return new FaultyDisks(PreloadedLibrary.compile(run, "faulty-disk"));
     }
 
-    /** The prefix for the command of a node. */
+    /** Returns the command prefix that preloads the library into a node. */
     public List<String> prefix(String node) {
         return List.of("env", "LD_PRELOAD=" + library, "FAULTY_DISK=" + link(node));
     }
 
-    /** Gives the first three nodes of a cluster such disks. */
+    /** Enables disk fault injection for the first three nodes of a cluster. */
     public TestCluster.Builder under(TestCluster.Builder cluster) {
         List.of("n1", "n2", "n3").forEach(name -> cluster.prefixOf(name, prefix(name)));
         return cluster;
     }
 
-    /** Each sync waits until {@link #heal}. */
+    /** Blocks every fsync of the node until {@link #heal} is called. */
     public void hang(ClusterNode node) throws IOException {
         set(node, Long.MAX_VALUE);
     }
@@ -43,12 +43,12 @@ public final class FaultyDisks {
         set(node, eachSync.toMillis());
     }
 
-    /** Each sync ends with an I/O error. */
+    /** Makes every fsync of the node fail with an I/O error. */
     public void fail(ClusterNode node) throws IOException {
         set(node, -1);
     }
 
-    /** Each sync reports success without writing anything. */
+    /** Makes every fsync of the node report success without writing anything. */
     public void ignoreSyncs(ClusterNode node) throws IOException {
         set(node, -2);
     }

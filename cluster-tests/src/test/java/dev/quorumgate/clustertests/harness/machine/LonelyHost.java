@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A network namespace with nothing in it but its own 127.0.0.1: all ports are free there, also the ones that our scripts
- * and flags name by default. Needs root and {@code ip} of iproute2.
+ * A network namespace with only a loopback interface. All ports are free in the namespace, including the default ports
+ * of scripts and flags. Needs root and iproute2.
  */
 public final class LonelyHost {
     private static final AtomicInteger count = new AtomicInteger();
@@ -22,7 +22,7 @@ public final class LonelyHost {
         this.namespace = namespace;
     }
 
-    /** Makes one that is gone after the test; skips the test where that cannot be done. */
+    /** Creates a namespace that is deleted after the test, or skips the test if namespaces are unavailable. */
     public static LonelyHost create(TestRun run) throws IOException, InterruptedException {
         LonelyHost host = new LonelyHost("qg" + ProcessHandle.current().pid() + "-lonely" + count.incrementAndGet());
         assumeTrue(Shell.has("ip"), "skipped: the program 'ip' (Debian: iproute2) is missing");
@@ -36,17 +36,17 @@ public final class LonelyHost {
         return host;
     }
 
-    /** The prefix that makes a command run there. */
+    /** Returns the prefix that runs a command in the namespace. */
     public List<String> commandPrefix() {
         return List.of("ip", "netns", "exec", namespace);
     }
 
-    /** Ends all processes there. */
+    /** Kills all processes in the namespace. */
     public void killAll() throws IOException, InterruptedException {
         Shell.require(List.of("bash", "-c", "ip netns pids " + namespace + " | xargs -r kill -9"));
     }
 
-    /** Runs a line of shell there. */
+    /** Runs a bash command in the namespace. */
     public Shell.Result shell(String line, Map<String, String> environment) throws IOException, InterruptedException {
         return Shell.run(
                 List.of("ip", "netns", "exec", namespace, "bash", "-c", "set -o pipefail\n" + line), environment, "");

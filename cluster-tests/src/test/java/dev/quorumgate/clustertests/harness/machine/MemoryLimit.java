@@ -9,11 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A control group with a memory limit and without swap, as a container has. It lies inside that of the tests, whose limits still apply. */
+/**
+ * A cgroup with a memory limit and no swap, as in a container. It is nested in the test JVM's cgroup, whose limits
+ * still apply.
+ */
 public record MemoryLimit(Path group, boolean isVersion1) {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
-    /** Creates one until {@code run} ends. Skips the test if the machine does not allow that. */
+    /**
+     * Creates a cgroup that is removed when {@code run} is closed. Skips the test if the machine does not allow that.
+     */
     public static MemoryLimit of(TestRun run, String name, long mebibytes) {
         try {
             boolean isVersion1 = Files.isDirectory(ROOT.resolve("memory"));
@@ -35,17 +40,17 @@ public record MemoryLimit(Path group, boolean isVersion1) {
         }
     }
 
-    /** Returns the prefix for a command that is to run under the limit. */
+    /** Returns the prefix that runs a command under the memory limit. */
     public List<String> prefix() {
         return List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", processes().toString());
     }
 
-    /** Returns how many processes the kernel has killed for lack of memory. */
+    /** Returns the number of processes in the cgroup that the OOM killer has killed. */
     public long kills() throws IOException {
         return field(isVersion1 ? "memory.oom_control" : "memory.events", "oom_kill");
     }
 
-    /** Returns the memory that the kernel cannot take back. */
+    /** Returns the cgroup's anonymous memory, which the kernel cannot reclaim, in MiB. */
     public long anonymousMib() throws IOException {
         return field("memory.stat", isVersion1 ? "rss" : "anon") >> 20;
     }

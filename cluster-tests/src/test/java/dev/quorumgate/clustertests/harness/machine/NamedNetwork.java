@@ -17,12 +17,13 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * A network whose members know each other by names: n1 is host1, and so on. A file stands for the name server, and the JVMs read
- * it at each lookup. The names lead to second addresses, so clients and tests still find a node whose address has changed.
+ * A network whose members address each other by host name: n1 is host1, and so on. A hosts file, which the JVMs read at
+ * each lookup, simulates DNS. The names resolve to secondary addresses, so clients and tests can still reach a node
+ * after its peer address has changed.
  */
 public final class NamedNetwork implements Network {
     private static final String LOCALHOST = "127.0.0.1 localhost\n";
-    /** Longer than the two seconds for which a node caches a name. */
+    /** Longer than the two seconds for which a node caches a DNS lookup. */
     private static final Duration CACHES_EXPIRE = Duration.ofSeconds(3);
 
     private final NamespaceNetwork network;
@@ -64,31 +65,33 @@ public final class NamedNetwork implements Network {
                 "--cluster.listen-address=:" + address.raftPort(), "--admin.listen-address=:" + address.adminPort());
     }
 
-    /** The IP address with which a node talks to the other members now. */
+    /** Returns the IP address that a node currently uses for peer traffic. */
     public String address(ClusterNode node) {
         return Objects.requireNonNull(network.secondAddresses().get(node.name()));
     }
 
-    /** No name can be resolved until {@link #publishNames}. Returns when the caches have expired. */
+    /**
+     * Makes all host names unresolvable until {@link #publishNames} is called, and waits for the DNS caches to expire.
+     */
     public void withdrawNames() throws IOException {
         write(LOCALHOST);
         Waiting.until(Instant.now().plus(CACHES_EXPIRE));
     }
 
-    /** Makes each name lead to the current address of its node. */
+    /** Makes each host name resolve to the current address of its node. */
     public void publishNames() throws IOException {
         write(network.secondAddresses().entrySet().stream()
                 .map(each -> each.getValue() + " " + host(each.getKey()) + "\n")
                 .collect(Collectors.joining("", LOCALHOST, "")));
     }
 
-    /** Two nodes exchange their addresses. Their names are wrong until {@link #publishNames}. */
+    /** Swaps the addresses of two nodes. Their DNS records are stale until {@link #publishNames} is called. */
     public void exchangeAddresses(ClusterNode one, ClusterNode other) throws IOException, InterruptedException {
         network.exchangeSecondAddresses(one.name(), other.name());
         Waiting.until(Instant.now().plus(CACHES_EXPIRE));
     }
 
-    /** No lookup may see half of the file. */
+    /** Replaces the hosts file atomically, so that no lookup reads a partial file. */
     private void write(String hosts) throws IOException {
         Files.move(Files.writeString(file.resolveSibling("next"), hosts), file, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -22,15 +22,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A separate network for a cluster. Each node is in a Linux network namespace with its own address, and one bridge connects
- * all of them with the tests. Connections between nodes can be cut: packets are then dropped, as by a broken switch, while
- * the tests still reach every node. Needs root and {@code ip} of iproute2.
+ * A network in which each node has its own Linux network namespace and address, and a bridge connects the nodes to the
+ * tests. Links between nodes can be cut: their packets are then dropped, as by a broken switch, while the tests still
+ * reach every node. Needs root and iproute2.
  *
- * <p>A cut is a permanent neighbour entry that maps the address of the other node to an unused MAC address.
+ * <p>A link is cut with a permanent neighbour entry that maps the peer's address to an unused MAC address.
  */
 public final class NamespaceNetwork implements Network {
     private static final String NOBODYS_MAC = "02:00:00:00:00:ee";
-    /** 198.18.0.0/15 is set aside for tests (RFC 2544). */
+    /** 198.18.0.0/15 is reserved for tests (RFC 2544). */
     private static final String SUBNET_PREFIX = "198.18.";
 
     private static final String SECOND_SUBNET_PREFIX = "198.19.";
@@ -51,7 +51,7 @@ public final class NamespaceNetwork implements Network {
         this.subnet = subnet;
     }
 
-    /** Makes the network; skips the test where that cannot be done. */
+    /** Creates the network, or skips the test if network namespaces are unavailable. */
     public static synchronized NamespaceNetwork create(TestRun run) throws IOException, InterruptedException {
         assumeTrue(Shell.has("ip"), "skipped: the program 'ip' (Debian: iproute2) is missing");
         deleteLeftovers();
@@ -92,7 +92,7 @@ public final class NamespaceNetwork implements Network {
         return List.of("ip", "netns", "exec", namespace(node));
     }
 
-    /** Where something that has joined is reached. */
+    /** Returns the address of a node that has been added to this network. */
     public NodeAddress address(String node) {
         NodeAddress address = addresses.get(node);
         if (address == null) {
@@ -101,7 +101,9 @@ public final class NamespaceNetwork implements Network {
         return address;
     }
 
-    /** From now on, processes that are started here can resolve the names of all nodes that have joined. */
+    /**
+     * Writes hosts files, so that processes started later in this network can resolve the names of all current nodes.
+     */
     public void publishNames() throws IOException {
         String hosts = addresses.entrySet().stream()
                 .map(each -> each.getValue().host() + " " + each.getKey() + "\n")
@@ -111,13 +113,13 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
-    /** Sets the file that {@code ip netns exec} puts in the place of {@code /etc/hosts}. */
+    /** Writes the file that {@code ip netns exec} mounts over the node's {@code /etc/hosts}. */
     public void setHostsFile(String node, String content) throws IOException {
         Path directory = Files.createDirectories(SETTINGS.resolve(namespace(node)));
         Files.writeString(directory.resolve("hosts"), content);
     }
 
-    /** Gives a node another address; packets to the old one vanish. */
+    /** Assigns a new IP address to a node. Packets to the old address are lost. */
     public NodeAddress move(String node) throws IOException, InterruptedException {
         NodeAddress old = address(node);
         int number = Integer.parseInt(old.host().substring(subnet.length()));
@@ -129,12 +131,12 @@ public final class NamespaceNetwork implements Network {
         return moved;
     }
 
-    /** Gives a node an address in a further subnet, which only the nodes use. */
+    /** Assigns a node an address in a secondary subnet, which only the nodes use. */
     void addSecondAddress(String node) throws IOException, InterruptedException {
         setSecondAddress(node, address(node).host().replace(SUBNET_PREFIX, SECOND_SUBNET_PREFIX));
     }
 
-    /** By the names of the nodes. */
+    /** Returns the secondary IP addresses by node name. */
     Map<String, String> secondAddresses() {
         return Map.copyOf(secondAddresses);
     }
@@ -158,9 +160,9 @@ public final class NamespaceNetwork implements Network {
     }
 
     /**
-     * Drops packets that arrive at a node from other nodes, until {@link #stopDropping}. Needs {@code nft}.
+     * Drops packets that arrive at a node from other nodes, until {@link #stopDropping} is called. Needs {@code nft}.
      *
-     * @param match selects the packets, in the language of nftables
+     * @param match an nftables expression that selects the packets
      */
     public void drop(ClusterNode node, String match) throws IOException, InterruptedException {
         assumeTrue(Shell.has("nft"), "skipped: the program 'nft' (Debian: nftables) is missing");
@@ -175,7 +177,7 @@ public final class NamespaceNetwork implements Network {
         inside(node, "nft", "delete table ip faults");
     }
 
-    /** Cuts all paths between {@code node} and the others, both ways. */
+    /** Partitions a node from all other nodes, in both directions. */
     public void isolate(ClusterNode node) throws IOException, InterruptedException {
         isolate(node.name());
     }
@@ -189,18 +191,18 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
-    /** Cuts the path between two nodes, both ways. */
+    /** Drops all packets between two nodes, in both directions. */
     public void cutBetween(ClusterNode one, ClusterNode other) throws IOException, InterruptedException {
         cutOneWay(one, other);
         cutOneWay(other, one);
     }
 
-    /** From now on nothing that {@code from} sends arrives at {@code to}. */
+    /** Drops all packets that {@code from} sends to {@code to}. */
     public void cutOneWay(ClusterNode from, ClusterNode to) throws IOException, InterruptedException {
         cut(from.name(), to.name());
     }
 
-    /** From now on what {@code node} sends to anybody takes its time, until {@link #speedUp}. */
+    /** Limits the node's outbound bandwidth until {@link #speedUp} is called. */
     public void slowDown(ClusterNode node, int megabitsPerSecond) throws IOException, InterruptedException {
         String rate = megabitsPerSecond + "mbit";
         inside(
@@ -218,7 +220,7 @@ public final class NamespaceNetwork implements Network {
         Shell.require(whole);
     }
 
-    /** Makes all paths whole again. */
+    /** Heals all network partitions. */
     public void heal() throws IOException, InterruptedException {
         for (String node : addresses.keySet()) {
             ip("-n", namespace(node), "neigh", "flush", "dev", LINK, "nud", "permanent");
@@ -227,7 +229,7 @@ public final class NamespaceNetwork implements Network {
 
     private void delete() throws IOException, InterruptedException {
         for (String node : addresses.keySet()) {
-            ip("netns", "del", namespace(node)); // its end of the cable goes with it
+            ip("netns", "del", namespace(node)); // also deletes its veth interface
             Directories.delete(SETTINGS.resolve(namespace(node)));
         }
         ip("link", "del", bridge);
@@ -248,14 +250,14 @@ public final class NamespaceNetwork implements Network {
                 "permanent");
     }
 
-    /** The name of a node's network namespace. */
+    /** Returns the name of a node's network namespace. */
     public String namespace(String node) {
         return "qg" + id + "-" + node;
     }
 
     private static String freeSubnet() throws IOException, InterruptedException {
         String used = Shell.require(List.of("ip", "-o", "-4", "addr"));
-        // Two test runs at a time begin at different places.
+        // Concurrent test runs start at different subnets.
         int first = (int) (ProcessHandle.current().pid() % SUBNETS);
         for (int i = 0; i < SUBNETS; i++) {
             String subnet = SUBNET_PREFIX + (first + i) % SUBNETS + ".";
@@ -266,7 +268,7 @@ public final class NamespaceNetwork implements Network {
         throw new IOException("all of " + SUBNET_PREFIX + "0.0/16 is in use");
     }
 
-    /** Namespaces of test runs that were broken off. Their cables go with them, their bridges by name. */
+    /** Deletes the namespaces and bridges of aborted test runs. Deleting a namespace also deletes its veth pair. */
     private static void deleteLeftovers() throws IOException, InterruptedException {
         for (String line :
                 Shell.run(List.of("ip", "netns", "list")).output().lines().toList()) {

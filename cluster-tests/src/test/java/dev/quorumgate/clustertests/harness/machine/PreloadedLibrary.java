@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Compiles a file of {@code src/test/c} for {@code LD_PRELOAD}. Skips the test where that cannot be done. */
+/**
+ * Compiles a file in {@code src/test/c} into a library for {@code LD_PRELOAD}. Skips the test if there is no C
+ * compiler.
+ */
 public final class PreloadedLibrary {
     private PreloadedLibrary() {}
 

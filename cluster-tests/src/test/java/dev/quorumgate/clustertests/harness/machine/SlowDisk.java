@@ -14,21 +14,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes a node wait whenever it has the disk confirm a write. Needs {@code strace}. */
+/** Simulates a slow disk by delaying a node's sync system calls. Needs {@code strace}. */
 public final class SlowDisk {
     private SlowDisk() {}
 
-    /** The prefix for the command of the node. Skips the test if that is not supported. */
+    /** Returns a command prefix that delays each {@code fdatasync}. Skips the test if tracing is unavailable. */
     public static List<String> prefix(Duration eachSync) throws IOException, InterruptedException {
         return prefix("fdatasync", eachSync);
     }
 
-    /** Like {@link #prefix(Duration)}, but also delays {@code fsync}. Unlike {@link FaultyDisks}, this works for Go programs. */
+    /**
+     * Returns a command prefix that delays both {@code fsync} and {@code fdatasync}. Unlike {@link FaultyDisks}, this
+     * works for Go programs.
+     */
     public static List<String> prefixForAllSyncs(Duration eachSync) throws IOException, InterruptedException {
         return eachSync.isZero() ? List.of() : prefix("fsync,fdatasync", eachSync);
     }
 
-    /** Like {@link #prefix(Duration)}, but delays only hard links, which RocksDB makes for a snapshot. */
+    /** Returns a command prefix that delays only the creation of hard links, which RocksDB uses for snapshots. */
     public static List<String> prefixForSnapshots(Duration eachLink) throws IOException, InterruptedException {
         return prefix("?link,linkat", eachLink);
     }
@@ -39,7 +42,7 @@ public final class SlowDisk {
                 "strace",
                 "-f",
                 "-qq",
-                "--seccomp-bpf", // or each system call would wait for strace
+                "--seccomp-bpf", // or every system call would wait for strace
                 "-e",
                 "trace=" + calls,
                 "-e",
@@ -53,7 +56,7 @@ public final class SlowDisk {
         return prefix;
     }
 
-    /** Slows the log of a running node until {@code run} ends. Only the thread that writes the log is traced. */
+    /** Delays the Raft log syncs of a running node until {@code run} is closed. Traces only the log writer thread. */
     public static void attach(TestRun run, long pid, Duration eachSync) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Matcher writer = Pattern.compile("SegmentedRaftLogWorker\" .* nid=(\\w+)")

@@ -25,12 +25,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Links between nodes that take their time: each node is reached by the others through a relay, which passes on later what it gets.
- * The tests reach all nodes without a delay.
+ * A network with latency between nodes: peers reach each node through a TCP relay that delays all data. The tests' HTTP
+ * requests are not delayed.
  */
 public final class SlowLinks implements Network, Closeable {
     private static final int CHUNK_BYTES = 64 << 10;
-    /** Chunks on their way; a sender that is faster waits, as for a full window of TCP. */
+    /** The limit on chunks in flight. A faster sender blocks, as on a full TCP window. */
     private static final int CHUNKS_MAX = 16;
 
     private final Duration eachWay;
@@ -42,14 +42,14 @@ public final class SlowLinks implements Network, Closeable {
         this.eachWay = eachWay;
     }
 
-    /** Links on which everything takes so long, there and back. */
+    /** Creates a network with the given latency in each direction. */
     public static SlowLinks create(TestRun run, Duration eachWay) {
         SlowLinks links = new SlowLinks(eachWay);
         run.atEnd(links::close);
         return links;
     }
 
-    /** From now on each connection passes on no more than that, each way. */
+    /** Limits each connection to the given number of bytes per second, in each direction. */
     public void limitTo(long bytes) {
         bytesPerSecond = bytes;
     }
@@ -89,13 +89,13 @@ public final class SlowLinks implements Network, Closeable {
         try {
             called = new Socket(InetAddress.getLoopbackAddress(), port);
         } catch (IOException e) {
-            caller.close(); // the node does not run
+            caller.close(); // the node is down
             return;
         }
         open.addAll(List.of(caller, called));
         caller.setTcpNoDelay(true);
         called.setTcpNoDelay(true);
-        // The first bytes come after the handshake, which takes the way there and back.
+        // The first bytes also wait for the round trip of the TCP handshake.
         pass(caller, called, eachWay.multipliedBy(3));
         pass(called, caller, eachWay);
     }
@@ -144,7 +144,7 @@ public final class SlowLinks implements Network, Closeable {
                     try {
                         work.run();
                     } catch (IOException e) {
-                        // the connection has ended, or the test
+                        // the connection was closed, or the test has ended
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }

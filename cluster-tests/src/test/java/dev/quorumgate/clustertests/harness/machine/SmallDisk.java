@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
-/** A small file system in memory, for nodes whose disk gets full. */
+/** A small in-memory file system, for tests that fill a node's disk. */
 public final class SmallDisk {
     private static final String FILLER = "filler";
     private static final byte[] BLOCK = new byte[64 << 10];
@@ -29,15 +29,15 @@ public final class SmallDisk {
     }
 
     /**
-     * Puts one under a node's data directory, until the test ends; skips the test where that needs root. The node must not run
-     * yet.
+     * Mounts a disk at a node's data directory until the test ends, or skips the test if mounting is not permitted. The
+     * node must not be running yet.
      */
     public static SmallDisk under(TestRun run, ClusterNode node, int megabytes)
             throws IOException, InterruptedException {
         return at(run, node, node.storage(), megabytes);
     }
 
-    /** Puts one under a directory of a node. */
+    /** Mounts a disk at any directory that the node uses, until the test ends. */
     public static SmallDisk at(TestRun run, ClusterNode node, Path place, int megabytes)
             throws IOException, InterruptedException {
         String directory = place.toString();
@@ -56,7 +56,7 @@ public final class SmallDisk {
         return disk;
     }
 
-    /** Puts a single one under the data directories of several nodes, as on one machine. */
+    /** Mounts one disk for the data directories of several nodes, as if the nodes shared a machine. */
     public static SmallDisk sharedBy(TestRun run, List<ClusterNode> nodes, int megabytes)
             throws IOException, InterruptedException {
         SmallDisk disk = at(run, nodes.get(0), run.directory("disk"), megabytes);
@@ -72,7 +72,7 @@ public final class SmallDisk {
         return disk;
     }
 
-    /** Fills the disk, and takes all space that becomes free until {@link #free}, like a program that keeps writing. */
+    /** Fills the disk, and keeps consuming any freed space until {@link #free} is called. */
     public void keepFull() throws IOException {
         fill();
         isKeptFull = true;
@@ -94,7 +94,7 @@ public final class SmallDisk {
         writer.join();
     }
 
-    /** Takes all the room that is left. */
+    /** Consumes all remaining disk space. */
     public void fill() throws IOException {
         fillBut(0);
     }
@@ -112,7 +112,7 @@ public final class SmallDisk {
         }
     }
 
-    /** Frees the space again. */
+    /** Releases the space that was consumed to fill the disk. */
     public void free() throws IOException {
         stopWriting();
         Files.delete(directory.resolve(FILLER));

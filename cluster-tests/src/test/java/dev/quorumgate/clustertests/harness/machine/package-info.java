@@ -1,4 +1,4 @@
-/** Networks and disks that a test can cut, slow down or fill. */
+/** Simulated networks and disks that a test can partition, slow down or fill. */
 @NullMarked
 package dev.quorumgate.clustertests.harness.machine;
 

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The real borgmatic, which backs up one file with borg and reports through its hook for healthchecks. */
+/** Runs the real borgmatic, which backs up one file with borg and reports the run through its Healthchecks hook. */
 public final class Borgmatic {
-    /** Newer versions still read these sections, which those before 1.8 require. */
+    /** Uses the configuration sections that borgmatic requires before 1.8, and still accepts in later versions. */
     private static final String CONFIGURATION = """
             location:
               source_directories: ['%s']
@@ -27,13 +27,13 @@ public final class Borgmatic {
         this.directory = directory;
     }
 
-    /** Skips the test if a program is missing. */
+    /** Skips the test if borgmatic or borg is missing. */
     public static void assumeAvailable() {
         assumeTrue(Shell.has("borgmatic"), "skipped: the program 'borgmatic' is missing");
         assumeTrue(Shell.has("borg"), "skipped: the program 'borg' (Debian: borgbackup) is missing");
     }
 
-    /** Creates its configuration and an empty repository. */
+    /** Creates a borgmatic configuration and an empty repository. */
     public static Borgmatic create(TestRun run, String pingUrl) throws IOException, InterruptedException {
         Borgmatic borgmatic = new Borgmatic(run.directory("borgmatic"));
         Path source = Files.writeString(borgmatic.directory.resolve("letter.txt"), "Dear reader\n");
@@ -50,7 +50,7 @@ public final class Borgmatic {
         return directory.resolve("repository");
     }
 
-    /** Takes one backup, whatever comes of it. */
+    /** Runs one backup without checking the exit code. */
     public Shell.Result backUp() throws IOException, InterruptedException {
         return run("borgmatic", "--config", configuration().toString(), "--syslog-verbosity", "-1", "create");
     }
@@ -59,7 +59,7 @@ public final class Borgmatic {
         return directory.resolve("config.yaml");
     }
 
-    /** Both programs keep caches and keys in the home directory. */
+    /** Runs borg or borgmatic with a private home directory, where both programs keep caches and keys. */
     private Shell.Result run(String... command) throws IOException, InterruptedException {
         return Shell.run(
                 List.of(command), Map.of("HOME", directory.toString(), "BORG_BASE_DIR", directory.toString()), "");

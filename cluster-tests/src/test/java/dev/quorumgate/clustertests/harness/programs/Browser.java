@@ -25,7 +25,10 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 
-/** A real Chromium without a window. Ends with the test. Elements are named by CSS selectors; a page may change at any time. */
+/**
+ * A headless Chromium that quits when the test ends. Elements are identified by CSS selectors, because a page may
+ * change at any time.
+ */
 public final class Browser {
     private static final String CHROMIUM = "/usr/bin/chromium";
     private static final String DRIVER = "/usr/bin/chromedriver";
@@ -40,7 +43,6 @@ public final class Browser {
         return open(run, Map.of());
     }
 
-    /** One in which no script runs. */
     public static Browser withoutScript(TestRun run) {
         return open(run, Map.of("profile.managed_default_content_settings.javascript", 2));
     }
@@ -81,7 +83,7 @@ public final class Browser {
         driver.manage().window().setSize(new Dimension(width, height));
     }
 
-    /** Shows pages as a phone does, which is narrower than any window. */
+    /** Emulates a phone viewport, which is narrower than the minimum window size. */
     public void asPhone(int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
@@ -104,7 +106,7 @@ public final class Browser {
                 .perform();
     }
 
-    /** What axe finds against the rules of accessibility in this page. */
+    /** Returns the accessibility violations that axe finds on the current page. */
     public List<?> violations() throws IOException, InterruptedException {
         run(Files.readString(ClientTools.library("axe").resolve("axe.min.js")));
         return (List<?>) Objects.requireNonNull(run(
@@ -119,18 +121,18 @@ public final class Browser {
         driver.navigate().refresh();
     }
 
-    /** All that can be read, in the whole page. */
+    /** Returns the visible text of the whole page. */
     public String text() {
         return text("body");
     }
 
-    /** What can be read in the first such element, as it is shown; empty if there is none. */
+    /** Returns the visible text of the first matching element, or an empty string if no element matches. */
     public String text(String selector) {
         try {
             List<WebElement> found = driver.findElements(By.cssSelector(selector));
             return found.isEmpty() ? "" : found.get(0).getText();
         } catch (StaleElementReferenceException e) {
-            return ""; // it has just been replaced: who waits for something looks again
+            return ""; // the element was just replaced; polling callers will retry
         }
     }
 
@@ -138,7 +140,6 @@ public final class Browser {
         return driver.findElements(By.cssSelector(selector)).size();
     }
 
-    /** How many of them can be seen. */
     public long shown(String selector) {
         return driver.findElements(By.cssSelector(selector)).stream()
                 .filter(WebElement::isDisplayed)
@@ -149,7 +150,7 @@ public final class Browser {
         return String.valueOf(driver.findElement(By.cssSelector(selector)).getDomAttribute(name));
     }
 
-    /** Clicks when it can be clicked. */
+    /** Clicks an element, retrying until it is clickable. */
     public void click(String selector) {
         Waiting.until("a click on " + selector, () -> {
             try {
@@ -166,7 +167,7 @@ public final class Browser {
         driver.findElement(By.cssSelector(selector)).sendKeys(keys);
     }
 
-    /** Types where the focus is. */
+    /** Sends keys to the focused element. */
     public void press(CharSequence... keys) {
         driver.switchTo().activeElement().sendKeys(keys);
     }
@@ -180,39 +181,38 @@ public final class Browser {
         return String.valueOf(driver.findElement(By.cssSelector(selector)).getDomProperty("value"));
     }
 
-    /** What a piece of JavaScript returns. */
+    /** Runs JavaScript in the page, and returns the result. */
     public @Nullable Object run(String script, Object... arguments) {
         return ((JavascriptExecutor) driver).executeScript(script, arguments);
     }
 
-    /** Waits until an element's text contains another one. */
+    /** Waits until the first matching element contains the text. */
     public void await(String selector, String text) {
         Waiting.until(
                 "'" + text + "' in " + selector + " of " + address(),
                 () -> text(selector).contains(text));
     }
 
-    /** Waits until there are so many such elements. */
+    /** Waits until exactly {@code count} elements match the selector. */
     public void awaitCount(String selector, int count) {
         Waiting.until(count + " of " + selector + " in " + address(), () -> count(selector) == count);
     }
 
-    /** Waits until the script of the page has begun its work. */
+    /** Waits until the page's JavaScript has initialized. */
     public void awaitScript() {
         awaitCount("html[data-ready]", 1);
     }
 
-    /** Chooses colours as the button of the page does. */
+    /** Sets the theme cookie, as the web UI's theme button does. */
     public void theme(String theme) {
         run("document.cookie = 'quorumgate-theme=" + theme + "; path=/'");
     }
 
-    /** A screenshot of the window. */
     public void picture(Path file) throws IOException {
         Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
-    /** What the browser has complained about: scripts that failed, and what the rules of the page have kept out. */
+    /** Returns the browser's console messages, such as script errors and Content Security Policy violations. */
     public List<String> complaints() {
         return driver.manage().logs().get("browser").getAll().stream()
                 .map(entry -> entry.getLevel() + " " + entry.getMessage())

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a client program gets to a node.
+ * The connection settings that a client program needs to reach a node.
  *
- * @param url without a slash at the end
- * @param environment variables for the program: whom to trust, in the words of each runtime, and {@code CREDENTIALS}, {@code
- *     USER:PASSWORD}, which the programs in {@code src/test/clients} give to their libraries
+ * @param url the node's base URL, without a trailing slash
+ * @param environment each runtime's variable for the trusted CA, and {@code CREDENTIALS} ({@code USER:PASSWORD}), which
+ *     the programs in {@code src/test/clients} pass to their libraries
  */
 public record ClientAccess(String url, Map<String, String> environment) {
     private static final String STORE_PASSWORD = "changeit";
@@ -21,9 +21,9 @@ public record ClientAccess(String url, Map<String, String> environment) {
     }
 
     /**
-     * With TLS and a password.
+     * Returns the settings for a node with TLS and basic auth.
      *
-     * @param ca a file with the certificate to trust, beside which a trust store for Java is written
+     * @param ca the CA certificate file, next to which a Java trust store is written
      */
     public static ClientAccess secured(String url, Path ca, String credentials)
             throws IOException, InterruptedException {

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Programs of others that tests use; a test that needs one which cannot be had is skipped and says so. */
+/**
+ * Fetches and runs third-party clients and servers. If a program is unavailable, the test is skipped with the reason,
+ * or fails in CI.
+ */
 public final class ClientTools {
     private static final Path CLIENTS = Build.root().resolve("cluster-tests/src/test/clients");
     private static final Set<String> compiled = new HashSet<>();
@@ -26,9 +29,9 @@ public final class ClientTools {
     private ClientTools() {}
 
     /**
-     * Runs the Python program that pushes, with {@code prometheus_client}.
+     * Runs the Python push client, which uses {@code prometheus_client}.
      *
-     * @param version {@code python} for the one of this Debian, {@code python-new} for the newest
+     * @param version {@code python} for Debian's version of the library, or {@code python-new} for the latest
      */
     public static Shell.Result python(String version, ClientAccess access, String action)
             throws IOException, InterruptedException {
@@ -39,7 +42,7 @@ public final class ClientTools {
                 "");
     }
 
-    /** Reads OpenMetrics with the parser of {@code prometheus_client}, which refuses invalid text. */
+    /** Parses OpenMetrics with {@code prometheus_client}, which rejects invalid text. */
     public static Shell.Result readOpenMetrics(String text) throws IOException, InterruptedException {
         String library = fetch("python");
         return Shell.run(
@@ -48,7 +51,7 @@ public final class ClientTools {
                 text);
     }
 
-    /** Runs the Node program that pushes, with {@code prom-client} and {@code axios}. */
+    /** Runs the Node.js push client, which uses {@code prom-client} and {@code axios}. */
     public static Shell.Result node(ClientAccess access, String action) throws IOException, InterruptedException {
         String libraries = fetch("node");
         return Shell.run(
@@ -57,7 +60,7 @@ public final class ClientTools {
                 "");
     }
 
-    /** Runs the Go program that pushes, with {@code client_golang}; the first time, that is compiled. */
+    /** Runs the Go push client, which uses {@code client_golang}. The first call compiles the client. */
     public static Shell.Result go(ClientAccess access, String... arguments) throws IOException, InterruptedException {
         return goRun(
                 CLIENTS.resolve("go/push.go"),
@@ -86,7 +89,10 @@ public final class ClientTools {
         return runSource(source, Map.of());
     }
 
-    /** Runs a source file with the OpenTelemetry SDK if it mentions that, and otherwise with the Prometheus client. */
+    /**
+     * Runs a source file with the OpenTelemetry SDK if the source mentions OpenTelemetry, and otherwise with the
+     * Prometheus client.
+     */
     public static Shell.Result runSource(Path source, Map<String, String> environment)
             throws IOException, InterruptedException {
         String file = source.toString();
@@ -127,7 +133,7 @@ public final class ClientTools {
     }
 
     /**
-     * Returns the command for the program that exports with the SDK of OpenTelemetry, without its argument.
+     * Returns the command, without arguments, for the default program that exports with an OpenTelemetry SDK.
      *
      * @param language {@code java}, {@code node} or {@code python}
      */
@@ -135,7 +141,10 @@ public final class ClientTools {
         return exporter(language, "Export");
     }
 
-    /** The same for another program, by the name of its Java class. */
+    /**
+     * Returns the command for an OpenTelemetry SDK program, which is identified by its Java class name in every
+     * language.
+     */
     public static List<String> exporter(String language, String program) throws IOException, InterruptedException {
         String script = language + "/" + program.toLowerCase(Locale.ROOT);
         String sdk = fetch("otel-" + language);
@@ -192,7 +201,7 @@ public final class ClientTools {
                 CLIENTS.resolve("python").resolve(program).toString());
     }
 
-    /** Once for each run of the tests, because compiling takes longer than pushing. */
+    /** Compiles a Java client once per test run, because compiling takes longer than pushing. */
     private static synchronized void compile(String program, String classPath, Path directory)
             throws IOException, InterruptedException {
         if (!compiled.contains(program)) {
@@ -215,7 +224,7 @@ public final class ClientTools {
         return Path.of(System.getProperty("java.home"), "bin", name).toString();
     }
 
-    /** Runs a shell command as users copy it, with {@code URL} set. */
+    /** Runs a shell command as a user would paste it, with the {@code URL} variable set. */
     public static Shell.Result shell(ClientAccess access, String line) throws IOException, InterruptedException {
         assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
         Map<String, String> own = Map.of(
@@ -223,12 +232,15 @@ public final class ClientTools {
         return Shell.run(List.of("bash", "-c", "set -o pipefail\n" + line), environment(access, own), "");
     }
 
-    /** Where a program that {@code scripts/peers} fetches is: {@code prometheus}, {@code promtool}, {@code pushgateway}. */
+    /**
+     * Fetches a program with {@code scripts/peers}, such as {@code prometheus}, {@code promtool} or
+     * {@code pushgateway}, and returns its path.
+     */
     public static Path peer(String name) throws IOException, InterruptedException {
         return peer(name, Map.of());
     }
 
-    /** As {@link #peer(String)}, in the version of one suite of Debian. */
+    /** Fetches a program from the given Debian suite, and returns its path. */
     public static Path peerOf(String suite, String name) throws IOException, InterruptedException {
         return peer(name, Map.of("QUORUMGATE_PEERS_SUITES", suite));
     }
@@ -247,7 +259,7 @@ public final class ClientTools {
                 .orElseThrow(() -> new IllegalStateException("no path of " + name + " in: " + fetched.output()));
     }
 
-    /** Where a library that {@code src/test/clients/fetch} fetches is. */
+    /** Fetches a library with {@code src/test/clients/fetch}, and returns its path. */
     public static Path library(String name) throws IOException, InterruptedException {
         return Path.of(fetch(name));
     }

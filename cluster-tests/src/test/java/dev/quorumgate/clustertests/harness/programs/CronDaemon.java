@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Debian's cron daemon, in a mount namespace in which it sees neither the crontabs nor the lock of the machine. Needs root. */
+/** Runs Debian's cron daemon in a mount namespace that hides the host's crontabs and lock file. Needs root. */
 public final class CronDaemon {
     private static final String SCRIPT = """
             for folder in /run /var/spool/cron/crontabs /etc/cron.d; do mount -t tmpfs -o mode=755 quorumgate-test $folder; done
@@ -31,7 +31,10 @@ public final class CronDaemon {
                 "skipped: no mount namespace can be made here, that needs root");
     }
 
-    /** Starts the daemon until the test ends. The lines have the format of {@code /etc/cron.d}, which includes the user. */
+    /**
+     * Starts the daemon, which runs until the test ends. The lines use the {@code /etc/cron.d} format, which includes
+     * the user.
+     */
     public static NodeProcess start(TestRun run, String lines) throws IOException {
         Path crontab = Files.writeString(run.directory("cron").resolve("crontab"), "MAILTO=\"\"\n" + lines);
         NodeProcess daemon = run.process(

@@ -4,16 +4,19 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.Map;
 
-/** Decides what happens to a test whose peer, client or older build cannot be fetched. */
+/** Skips or fails a test whose third-party program, client library or older build cannot be fetched. */
 public final class Fetched {
     private Fetched() {}
 
-    /** Skips the test unless the fetch has succeeded. With {@code CI=true} it fails, as a skip would go unnoticed. */
+    /**
+     * Skips the test unless the fetch succeeded. With {@code CI=true}, fails the test instead, because a skip would go
+     * unnoticed.
+     */
     public static void require(boolean succeeded, String problem) {
         require(succeeded, problem, System.getenv());
     }
 
-    /** The same, with other variables than those of this process. */
+    /** Skips or fails the test unless the fetch succeeded, reading {@code CI} from the given environment. */
     public static void require(boolean succeeded, String problem, Map<String, String> environment) {
         if (!succeeded && "true".equals(environment.get("CI"))) {
             throw new AssertionError("CI=true requires all peers, clients and older builds: " + problem);

@@ -25,18 +25,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A real Prometheus that scrapes one address every other second and answers PromQL. */
+/**
+ * Runs a real Prometheus server, and queries it with PromQL. By default, the server scrapes one target every two
+ * seconds.
+ */
 public final class Prometheus {
     private static final String FIRING = "ALERTS{alertstate=\"firing\"}";
-    /** Well below what a broken one is waited for. */
+    /** Long waits are split into steps of this length, which is well below the polling timeout. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
     private final Gateway http;
 
-    /** A series, its samples in the order of time. */
+    /** A series with its samples in chronological order. */
     public record Series(Map<String, String> labels, List<Sample> samples) {}
 
-    /** What one scrape gave; {@code millis} is when it began, since 1970. */
+    /** A scraped value, with the scrape's start time in epoch milliseconds. */
     public record Sample(long millis, double value) {}
 
     private Prometheus(Gateway http) {
@@ -44,17 +47,17 @@ public final class Prometheus {
     }
 
     /**
-     * Starts a Prometheus that ends with the test. Skips the test if there is none.
+     * Starts a Prometheus server that runs until the test ends. Skips the test if Prometheus is unavailable.
      *
-     * @param target {@code host:port} to scrape with {@code honor_labels}, like a Pushgateway
-     * @param half the value of {@code collect[]}: {@code pushed} or {@code node}; everything if empty
+     * @param target the {@code host:port} to scrape with {@code honor_labels}, like a Pushgateway
+     * @param half the value of {@code collect[]}: {@code pushed}, {@code node}, or empty for all metrics
      */
     public static Prometheus start(TestRun run, String target, String half, String... flags)
             throws IOException, InterruptedException {
         return start(run, "prometheus", target, half, List.of(), List.of(flags));
     }
 
-    /** Starts a Prometheus that scrapes pushes only in this format, by its name in the configuration. */
+    /** Starts a Prometheus server that scrapes the pushed metrics with a single {@code scrape_protocols} entry. */
     public static Prometheus startFor(TestRun run, String target, String protocol)
             throws IOException, InterruptedException {
         return start(
@@ -66,14 +69,14 @@ public final class Prometheus {
                 List.of());
     }
 
-    /** Starts another version of Prometheus, which scrapes the pushes. */
+    /** Starts the given Prometheus binary, which scrapes the pushed metrics. */
     public static Prometheus startProgram(TestRun run, Path program, String name, String target)
             throws IOException, InterruptedException {
         Path configuration = configuration(run, name, target, "pushed", List.of());
         return start(run, program, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
     }
 
-    /** Starts a Prometheus with additional lines of YAML for its job, as for a protected node. */
+    /** Starts a Prometheus server with extra YAML lines in its scrape job, such as TLS or basic auth settings. */
     public static Prometheus startWith(TestRun run, String target, List<String> settings)
             throws IOException, InterruptedException {
         return start(run, "prometheus", target, "", settings, List.of());
@@ -104,10 +107,10 @@ public final class Prometheus {
     }
 
     /**
-     * Starts a Prometheus with this configuration.
+     * Starts a Prometheus server with the given configuration file.
      *
-     * @param prefix prefix of its command
-     * @param address {@code host:port} to listen on
+     * @param prefix the words to prepend to the command line
+     * @param address the {@code host:port} to listen on
      */
     public static Prometheus start(
             TestRun run, String name, List<String> prefix, Path configuration, String address, List<String> flags)
@@ -137,7 +140,7 @@ public final class Prometheus {
         return prometheus;
     }
 
-    /** Lets it go on for so long; there must have been a scrape. */
+    /** Waits until Prometheus has kept scraping for the given duration. Requires at least one earlier scrape. */
     public void awaitTime(Duration span) {
         long end = lastScrapeMillis() + span.toMillis();
         for (long goal = 0; goal < end; ) {
@@ -147,19 +150,19 @@ public final class Prometheus {
         }
     }
 
-    /** The alerts that fire now: what each is called, and the labels that say which one of its kind. */
+    /** Returns the name and identifying labels of each firing alert. */
     public Set<String> firing() {
         return names(query(FIRING));
     }
 
-    /** The alerts that fired at any time since then, in milliseconds since 1970. */
+    /** Returns the alerts that have fired since the given time in epoch milliseconds. */
     public Set<String> firedSince(long millis) {
         return names(history(FIRING).stream()
                 .filter(alert -> alert.samples().stream().anyMatch(sample -> sample.millis() >= millis))
                 .toList());
     }
 
-    /** The {@code runbook_url} of each alert that is pending or fires, by its name. */
+    /** Returns the {@code runbook_url} of each pending or firing alert, by alert name. */
     public Map<String, String> runbooks() throws IOException, InterruptedException {
         Map<String, String> urls = new TreeMap<>();
         for (JsonElement each : data("/api/v1/alerts").getAsJsonArray("alerts")) {
@@ -171,7 +174,7 @@ public final class Prometheus {
         return urls;
     }
 
-    /** The rules whose last evaluation has failed or has not happened yet. */
+    /** Returns the rules that failed their last evaluation or have not been evaluated yet. */
     public List<JsonObject> unhealthyRules() throws IOException, InterruptedException {
         return data("/api/v1/rules").getAsJsonArray("groups").asList().stream()
                 .flatMap(group -> group.getAsJsonObject().getAsJsonArray("rules").asList().stream())
@@ -213,7 +216,7 @@ public final class Prometheus {
         Waiting.until("Prometheus has scraped " + goal + " times", () -> scrapes() >= goal);
     }
 
-    /** Waits until all that it scrapes was answered at the last scrape. */
+    /** Waits until the latest scrape of every target has succeeded. */
     public void awaitGoodScrapes() {
         Waiting.until("Prometheus has scraped all well", () -> {
             List<Series> up = query("up");
@@ -222,7 +225,7 @@ public final class Prometheus {
         });
     }
 
-    /** The value of an expression that gives one series. */
+    /** Returns the value of a PromQL expression that must yield exactly one series. */
     public double value(String expression) {
         List<Series> series = query(expression);
         if (series.size() != 1) {
@@ -231,7 +234,7 @@ public final class Prometheus {
         return series.get(0).samples().get(0).value();
     }
 
-    /** The type of a metric in the last scrape; empty if no target has it. */
+    /** Returns the type of a metric in the last scrape, or an empty string if no target has the metric. */
     public String typeOf(String metric) throws IOException, InterruptedException {
         JsonObject all = data("/api/v1/metadata");
         // OpenMetrics names a counter without its suffix.
@@ -241,12 +244,12 @@ public final class Prometheus {
                 : "";
     }
 
-    /** All samples since Prometheus was started of the series that a selector gives. */
+    /** Returns the last hour of samples of all series that match the selector. */
     public List<Series> history(String selector) {
         return query(selector + "[1h]");
     }
 
-    /** The result of an expression, with one sample per series, or several for a range. */
+    /** Evaluates a PromQL expression. Each series has one sample, or several for a range vector. */
     public List<Series> query(String expression) {
         String path = "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8);
         try {
@@ -279,7 +282,7 @@ public final class Prometheus {
             samples.add(sample(object.getAsJsonArray("value")));
         } else if (object.has("values")) {
             object.getAsJsonArray("values").forEach(each -> samples.add(sample(each.getAsJsonArray())));
-        } // the others are native histograms, which functions like histogram_count take apart
+        } // otherwise a native histogram; query it with a function such as histogram_count
         return new Series(labels, samples);
     }
 

@@ -9,11 +9,14 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The real Pushgateway 1.11, empty. */
+/** Starts the real Pushgateway 1.11, with no stored metrics. */
 public final class Pushgateway {
     private Pushgateway() {}
 
-    /** One that serves below {@code http://host:port} and the path that {@code flags} may give it. */
+    /**
+     * Starts a Pushgateway and waits until it is ready. The returned client uses the route prefix in {@code flags}, if
+     * any.
+     */
     public static Gateway start(TestRun run, String... flags) throws Exception {
         Gateway gateway = new Gateway(URI.create("http://" + launch(run, "pushgateway", flags) + prefix(flags)));
         Waiting.until("the Pushgateway is ready", gateway::isReady);
@@ -27,7 +30,7 @@ public final class Pushgateway {
         return gateway;
     }
 
-    /** Starts one and does not wait; gives its {@code host:port}. */
+    /** Starts a Pushgateway without waiting for readiness, and returns its {@code host:port}. */
     public static String launch(TestRun run, String name, String... flags) throws Exception {
         String address = "127.0.0.1:" + FreePorts.take();
         List<String> command = new ArrayList<>(List.of(

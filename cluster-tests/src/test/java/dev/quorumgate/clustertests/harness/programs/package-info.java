@@ -1,4 +1,4 @@
-/** Programs of others that tests run: Prometheus, the Pushgateway, a browser and client libraries. */
+/** Third-party programs that tests run: Prometheus, the Pushgateway, a browser and client libraries. */
 @NullMarked
 package dev.quorumgate.clustertests.harness.programs;
 

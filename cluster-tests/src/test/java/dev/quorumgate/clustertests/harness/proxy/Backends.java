@@ -7,17 +7,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The nodes behind a load balancer, and the order in which a request tries them. Calls may overlap. */
+/** The nodes behind a load balancer, and the order in which a request tries them. Thread-safe. */
 interface Backends {
     List<ClusterNode> order();
 
-    /** Whether it is tried while others could be. */
+    /** Returns true if the node receives requests even while other nodes are available. */
     boolean prefers(ClusterNode node);
 
-    /** No process listens there. */
+    /** Records that a connection to the node has failed. */
     void unreachable(ClusterNode node);
 
-    /** One is asked first, until it cannot be reached. */
+    /** Sends all requests to one preferred node, until that node becomes unreachable. */
     final class Preferred implements Backends {
         private volatile List<ClusterNode> order;
 
@@ -52,7 +52,10 @@ interface Backends {
         }
     }
 
-    /** Those in turn that were ready when they were asked last; the others only when there is none of these. */
+    /**
+     * Sends requests round-robin to the nodes that passed their last readiness check, and uses the other nodes only as
+     * a fallback.
+     */
     final class Ready implements Backends {
         private final List<ClusterNode> all;
         private final Set<ClusterNode> ready = ConcurrentHashMap.newKeySet();
@@ -62,7 +65,6 @@ interface Backends {
             this.all = List.copyOf(all);
         }
 
-        /** Asks all of them. */
         void look() throws InterruptedException {
             for (ClusterNode node : all) {
                 if (node.gateway().isReady()) {

@@ -4,13 +4,13 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** A web site with an empty page, which gives the scripts of a test an origin of their own. */
+/** A web site with an empty page, which gives a test's scripts a separate origin. */
 public final class EmptySite {
     private static final byte[] PAGE = "<!doctype html><title>A site</title>".getBytes(StandardCharsets.UTF_8);
 
     private EmptySite() {}
 
-    /** Starts one, until the test ends, and returns its origin. */
+    /** Serves the site until the test ends, and returns its origin. */
     public static String start(TestRun run) throws IOException {
         LocalServer server = LocalServer.create();
         server.start(run, "/", exchange -> {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One address in front of several nodes, like a load balancer. A request goes to one node, or to the next one if no
- * connection is possible; it is never sent a second time. Each request uses a new connection, because a node may close an
- * idle one just when it is used again, which looks like a failure.
+ * An in-process HTTP load balancer. A request moves to the next node only if the connection fails, and is never sent
+ * twice. Each request uses a new connection, because a node may close an idle connection just as it is reused, which
+ * would look like a failure.
  */
 public final class LoadBalancer {
     private static final long LOOK_MILLIS = 100;
@@ -29,12 +29,12 @@ public final class LoadBalancer {
         this.backends = backends;
     }
 
-    /** In front of nodes of which one is preferred, at first the first one; until the test ends. */
+    /** Starts a load balancer that prefers one node, initially the first, and runs until the test ends. */
     public static LoadBalancer start(TestRun run, List<ClusterNode> nodes) throws IOException {
         return start(run, new Backends.Preferred(nodes));
     }
 
-    /** In front of nodes that are asked ten times a second whether they are ready, and take turns while they are. */
+    /** Starts a load balancer that checks readiness ten times per second, and uses the ready nodes round-robin. */
     public static LoadBalancer checking(TestRun run, List<ClusterNode> nodes) throws IOException, InterruptedException {
         Backends.Ready backends = new Backends.Ready(nodes);
         backends.look();
@@ -66,17 +66,17 @@ public final class LoadBalancer {
         return balancer;
     }
 
-    /** {@code host:port}. */
+    /** Returns the listen address as {@code host:port}. */
     public String address() {
         return server.address();
     }
 
-    /** As clients see it. */
+    /** Returns a client that sends its requests through this load balancer. */
     public Gateway gateway() {
         return new Gateway(URI.create("http://" + address()));
     }
 
-    /** From now on {@code node} is asked first; for a balancer that prefers one. */
+    /** Makes {@code node} the first choice for later requests. Not supported in round-robin mode. */
     public void prefer(ClusterNode node) {
         if (!(backends instanceof Backends.Preferred preferred)) {
             throw new IllegalStateException("its nodes take turns");
@@ -84,12 +84,12 @@ public final class LoadBalancer {
         preferred.prefer(node);
     }
 
-    /** Whether it sends requests to {@code node} while others are there, too. */
+    /** Returns true if the node receives requests even while other nodes are available. */
     public boolean prefers(ClusterNode node) {
         return backends.prefers(node);
     }
 
-    /** The node that gave the latest answer with 200. */
+    /** Returns the name of the node that most recently responded with 200. */
     public String lastToAnswer() {
         return lastToResponse;
     }

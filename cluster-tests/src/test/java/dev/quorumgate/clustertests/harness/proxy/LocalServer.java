@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** An HTTP server of the tests' own on loopback, with a thread for each request under way. */
+/** An in-process HTTP server on the loopback interface, with one thread per in-flight request. */
 final class LocalServer {
     private final HttpServer server;
 
@@ -18,13 +18,13 @@ final class LocalServer {
         this.server = server;
     }
 
-    /** Has a port from the beginning, and answers once it has a handler. */
+    /** Binds a free port. The server responds only after {@link #start} is called. */
     static LocalServer create() throws IOException {
         return new LocalServer(
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.take()), 0));
     }
 
-    /** Answers requests below {@code path}, until the test ends. */
+    /** Serves requests under {@code path} until the test ends. */
     void start(TestRun run, String path, HttpHandler handler) {
         ExecutorService threads = Executors.newCachedThreadPool();
         server.setExecutor(threads);
@@ -36,7 +36,7 @@ final class LocalServer {
         });
     }
 
-    /** {@code host:port}. */
+    /** Returns the listen address as {@code host:port}. */
     String address() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }

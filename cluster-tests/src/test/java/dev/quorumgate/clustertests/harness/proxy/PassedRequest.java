@@ -7,9 +7,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Set;
 
-/** A request as a balancer passes it on: in HTTP/1.0, so that the connection and the answer end together. */
+/**
+ * Serializes a request that the load balancer forwards. Uses HTTP/1.0, so that the node closes the connection at the
+ * end of the response.
+ */
 final class PassedRequest {
-    /** Of the connection that it came over. */
+    /** Connection-specific headers, which are not forwarded. */
     private static final Set<String> LEFT_OUT =
             Set.of("Connection", "Content-length", "Expect", "Http2-settings", "Transfer-encoding", "Upgrade");
 

@@ -10,15 +10,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a node answered to a {@link PassedRequest}.
+ * A node's response to a {@link PassedRequest}.
  *
- * @param body a character for each byte
+ * @param body the body decoded as ISO-8859-1, with one character per byte
  */
 record PassedResponse(int status, Map<String, String> headers, String body) {
-    /** Of the connection that it came over. */
+    /** Connection-specific headers, which are not forwarded. */
     private static final Set<String> LEFT_OUT = Set.of("connection", "content-length", "transfer-encoding", "date");
 
-    /** @throws IOException if it is not whole: the node ended in the middle of it, or before it began */
+    /**
+     * Parses a raw HTTP response.
+     *
+     * @throws IOException if the response is missing or truncated because the node exited
+     */
     static PassedResponse parse(byte[] bytes) throws IOException {
         String text = new String(bytes, ISO_8859_1);
         int end = text.indexOf("\r\n\r\n");

@@ -17,8 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Passes connections on to nodes, and loses some answers to OTLP exports after the node has stored them. Over HTTP, it closes the connection or
- * answers 504 in turn, so that both the balancer and the SDK have to repeat exports.
+ * A TCP proxy that drops some responses to OTLP exports after the node has stored the export. Over HTTP, it alternately
+ * closes the connection and returns 504, so that both the load balancer and the SDK must retry.
  */
 public final class ResponseDropper implements AutoCloseable {
     private static final int FRAME_HEAD_BYTES = 9;
@@ -36,17 +36,17 @@ public final class ResponseDropper implements AutoCloseable {
         void pass(InputStream from, OutputStream to) throws IOException;
     }
 
-    /** @param every one of this number of answers is lost */
+    /** Creates a proxy that drops every n-th successful export response, for the given n. */
     public ResponseDropper(int every) {
         this.every = every;
     }
 
-    /** Returns the address in front of an HTTP port. */
+    /** Starts proxying to an HTTP port, and returns the proxy's address. */
     public String http(int port) throws IOException {
         return listen(port, this::passHttp);
     }
 
-    /** Returns the address in front of a gRPC port. */
+    /** Starts proxying to a gRPC port, and returns the proxy's address. */
     public String grpc(int port) throws IOException {
         return listen(port, this::passFrames);
     }
@@ -103,7 +103,10 @@ public final class ResponseDropper implements AutoCloseable {
         }
     }
 
-    /** Headers that do not end their stream begin a successful answer. */
+    /**
+     * Forwards HTTP/2 frames until a response must be dropped. A HEADERS frame without END_STREAM starts a successful
+     * gRPC response.
+     */
     private void passFrames(InputStream node, OutputStream client) throws IOException {
         DataInputStream frames = new DataInputStream(node);
         byte[] head = new byte[FRAME_HEAD_BYTES];

@@ -9,7 +9,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 
-/** A proxy that shows a node below a path of which the node knows nothing, and gives it another host name, as nginx does. */
+/**
+ * A reverse proxy that strips a path prefix unknown to the node, and replaces the {@code Host} header, as nginx does.
+ */
 public final class StrippingProxy {
     private static final List<String> PASSED_ON =
             List.of("Accept", "Content-Type", "If-None-Match", "Origin", "Sec-Fetch-Site", "Cookie");
@@ -29,10 +31,10 @@ public final class StrippingProxy {
     }
 
     /**
-     * Listens until the test ends.
+     * Starts a proxy that runs until the test ends.
      *
-     * @param path that is stripped, without a slash at the end
-     * @param target that the rest is appended to
+     * @param path the prefix to strip, without a trailing slash
+     * @param target the base URL to which the remaining path is appended
      */
     public static StrippingProxy start(TestRun run, String path, String target) throws IOException {
         LocalServer server = LocalServer.create();
@@ -41,7 +43,7 @@ public final class StrippingProxy {
         return proxy;
     }
 
-    /** Of the node, as users have it; without a slash at the end. */
+    /** Returns the node's external URL through the proxy, without a trailing slash. */
     public String url() {
         return "http://" + server.address() + path;
     }

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What a balancer takes for a node, which does the same with each request: answers it, or dies over it. */
+/**
+ * A fake node for load balancer tests. Records each request, and then returns a fixed status or closes the connection.
+ */
 public final class StubNode {
-    /** Instead of a status: reads the request, and ends the connection. */
+    /** A pseudo status that makes the stub read the request and close the connection without responding. */
     public static final int DIES = 0;
 
     private final LocalServer server;
@@ -26,12 +28,12 @@ public final class StubNode {
         this.status = status;
     }
 
-    /** Starts one, until the test ends. */
+    /** Starts a stub that runs until the test ends. */
     public static StubNode start(TestRun run, int status) throws IOException {
         return start(run, "", status);
     }
 
-    /** Starts one with a route prefix. It answers 404 outside of that. */
+    /** Starts a stub with a route prefix. Other paths return 404. */
     public static StubNode start(TestRun run, String prefix, int status) throws IOException {
         LocalServer server = LocalServer.create();
         StubNode node = new StubNode(server, prefix, status);
@@ -39,12 +41,12 @@ public final class StubNode {
         return node;
     }
 
-    /** {@code host:port}. */
+    /** Returns the listen address as {@code host:port}. */
     public String address() {
         return server.address();
     }
 
-    /** What came, health checks left out: {@code PUT /metrics/job/x}. */
+    /** Returns the received requests except health checks, in the form {@code PUT /metrics/job/x}. */
     public List<String> requests() {
         return List.copyOf(requests);
     }
@@ -53,17 +55,17 @@ public final class StubNode {
         return List.copyOf(keys);
     }
 
-    /** For each request, its {@code X-Forwarded-For} headers as one list. */
+    /** Returns the {@code X-Forwarded-For} headers of each request, joined with commas. */
     public List<String> forwardedFor() {
         return List.copyOf(forwardedFor);
     }
 
-    /** From now on, {@code /-/ready} returns 503, and {@code /-/healthy} still returns 200. */
+    /** Makes {@code /-/ready} return 503, while {@code /-/healthy} still returns 200. */
     public void unready() {
         ready = false;
     }
 
-    /** Runs this before each answer, except for health checks. */
+    /** Sets an action to run before each response, except for health checks. */
     public void beforeAnswer(Runnable action) {
         beforeResponse = action;
     }

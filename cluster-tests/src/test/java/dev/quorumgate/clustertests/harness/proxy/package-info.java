@@ -1,4 +1,4 @@
-/** HTTP servers inside the tests: load balancers, proxies, and stand-ins for nodes. */
+/** In-process HTTP servers for tests: load balancers, proxies and stub nodes. */
 @NullMarked
 package dev.quorumgate.clustertests.harness.proxy;
 
