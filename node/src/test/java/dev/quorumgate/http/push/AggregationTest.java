@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: pushes are combined as {@code docs/aggregation.md} says. In the tables, a semicolon ends a line. */
+/**
+ * Goal: pushes are aggregated as {@code docs/aggregation.md} describes. In the test data, a semicolon stands for a
+ * newline.
+ */
 class AggregationTest extends SharedServer {
     private static final String GROUP = "/metrics/job/functions";
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bodies as they come over the wire: whole, in pieces, compressed, too large, and broken off. */
+/** Tests how the server reads push bodies: fixed-length, chunked, compressed, oversized, slow and truncated. */
 @Tag("slow")
 class BodiesTest extends SharedServer {
     private static final String GROUP = "/metrics/job/a";
@@ -51,7 +51,7 @@ class BodiesTest extends SharedServer {
         logs = Logs.open();
     }
 
-    /** No body of a client, whatever it does, is a matter for the operator. */
+    /** Checks that nothing was logged: a bad request body is the client's problem, not the operator's. */
     @AfterEach
     void saysNothingInTheLog() {
         logs.close();
@@ -302,7 +302,7 @@ class BodiesTest extends SharedServer {
     @ValueSource(strings = {"m 1\n", "m 1\nn", ""})
     void storesNothingOfABodyThatIsBrokenOff(String part) throws IOException {
         try (RawConnection connection = server.connect()) {
-            // The cut may fall on a line end: what came is then a valid body.
+            // A body that is truncated at the end of a line would still parse.
             connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 100") + part);
             connection.endSending();
 
@@ -347,7 +347,7 @@ class BodiesTest extends SharedServer {
     void answersAClientThatSendsEverythingBeforeReading() throws IOException {
         byte[] body = comment(20 << 20);
 
-        // More than the buffers of the connection hold, so the server must go on reading.
+        // The body exceeds the socket buffers, so the server must keep reading.
         assertThat(server.ask("PUT", GROUP, body).status()).isEqualTo(413);
         assertThat(server.ask("PUT", GROUP + "/x", body).status()).isEqualTo(400);
         assertThat(server.ask("PUT", "/nope", body).status()).isEqualTo(404);
@@ -395,7 +395,7 @@ class BodiesTest extends SharedServer {
                 assertThat(small.put("/metrics/job/small", "m 1\n").status()).isEqualTo(200);
                 assertThat(connection.isAnswered()).isFalse();
             }
-            // Alone, a body may take more than there is for all: it could never be pushed otherwise.
+            // A lone body may exceed the whole budget, because it could never be pushed otherwise.
             assertThat(connection.receive().status()).isEqualTo(200);
             assertThat(small.memory.usedBytes()).isZero();
         }
@@ -408,7 +408,7 @@ class BodiesTest extends SharedServer {
             body.append('m').append(i).append(" 1\n");
         }
 
-        // 50 GB, if each metric had these labels.
+        // Copying the grouping labels to every metric would take 50 GB.
         Reply reply = server.put("/metrics/job/" + "a".repeat(500_000), body.toString());
 
         assertThat(reply.status()).isEqualTo(413);
@@ -422,11 +422,11 @@ class BodiesTest extends SharedServer {
     void stalledBodiesDelayNobody() throws IOException {
         List<RawConnection> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < 300; i++) { // more than there are threads
+            for (int i = 0; i < 300; i++) { // more than the thread pool size
                 slow.add(server.connect());
                 slow.get(i).send(RawConnection.head("PUT", "/metrics/job/slow", "Content-Length: 4") + "m 1");
             }
-            slow.add(server.connect()); // refused, but the rest of the body is waited for
+            slow.add(server.connect()); // rejected, but the server waits for the rest of the body
             slow.get(300).send(RawConnection.head("PUT", "/nope", "Content-Length: 4") + "m 1");
             assertThat(slow.get(300).receive().status()).isEqualTo(404);
 
@@ -480,7 +480,7 @@ class BodiesTest extends SharedServer {
                 .bodyMemory(4 * 100_000)
                 .slowAfter(Duration.ZERO)
                 .start()) {
-            for (int i = 0; i < 6; i++) { // no more have room
+            for (int i = 0; i < 6; i++) { // fills the body memory
                 slow.add(beginning(small));
             }
             try (RawConnection one = small.connect();
@@ -519,7 +519,7 @@ class BodiesTest extends SharedServer {
                 .bodyMemory(4 * 100_000)
                 .slowAfter(Duration.ofDays(1))
                 .start()) {
-            for (int i = 0; i < 6; i++) { // no more have room
+            for (int i = 0; i < 6; i++) { // fills the body memory
                 connections.add(beginning(small));
             }
 
@@ -531,7 +531,7 @@ class BodiesTest extends SharedServer {
             for (int i = 0; i < 6; i++) {
                 assertThat(connections.get(i).send("m 1\n").receive().status()).isEqualTo(200);
             }
-            for (int i = 6; i < 12; i++) { // and all their room is free again
+            for (int i = 6; i < 12; i++) { // all memory has been released
                 connections.add(beginning(small));
             }
             for (int i = 6; i < 12; i++) {
@@ -542,7 +542,7 @@ class BodiesTest extends SharedServer {
         }
     }
 
-    /** A push whose body is waited for. */
+    /** Sends the headers of a push, and returns the connection once the server is waiting for the body. */
     private static RawConnection beginning(TestServer server) throws IOException {
         RawConnection connection = server.connect();
         connection.send(RawConnection.head("PUT", GROUP, "Expect: 100-continue", "Content-Length: 4"));
@@ -588,7 +588,7 @@ class BodiesTest extends SharedServer {
         }
     }
 
-    /** A valid body of so many bytes. */
+    /** Returns a valid body of {@code length} bytes that consists of one comment line. */
     private static byte[] comment(int length) {
         byte[] comment = new byte[length];
         Arrays.fill(comment, (byte) '#');

@@ -23,8 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Goal: a late request whose client has closed its connection changes nothing, and all others get their response. Method:
- * the log holds requests, each of which is late immediately, while their clients send more data, close their sending side,
+ * Goal: a late request (one that has waited too long for the Raft log) is dropped if its client has disconnected, and
+ * all other requests get their response.
+ *
+ * <p>Method: the log blocks requests, which count as late immediately, while their clients send more data, half-close
  * or disconnect.
  */
 @Tag("slow")
@@ -35,7 +37,7 @@ class DeparturesTest {
     @TempDir
     private Path directory;
 
-    /** What HTTP/1.1 is spoken over. */
+    /** The transport that carries HTTP/1.1. */
     enum Transport {
         PLAIN,
         TLS
@@ -78,7 +80,7 @@ class DeparturesTest {
     @EnumSource
     void answersRequestsThatWereReadAheadInTheirOrder(Transport transport) throws Exception {
         String large = RawConnection.head("PUT", "/metrics/job/large", "Content-Length: 100000") + "m 1\n" + "#"
-                + "x".repeat(99_994) + "\n"; // more than is read ahead
+                + "x".repeat(99_994) + "\n"; // exceeds the read-ahead buffer
         try (TestServer server = start(transport, late());
                 RawConnection client = connect(transport, server)) {
             hold(server, client, PUSH);
@@ -96,7 +98,7 @@ class DeparturesTest {
         }
     }
 
-    /** The body of a deletion is of no use, and stays in the socket until the answer is written. */
+    /** The body of a DELETE is ignored, and stays in the socket until the response is written. */
     @Test
     void readsTheNextRequestAfterABodyReadAhead() throws Exception {
         try (TestServer server = late().start();
@@ -112,7 +114,7 @@ class DeparturesTest {
         }
     }
 
-    /** As {@code nc -N} does. */
+    /** {@code nc -N} half-closes its connection after sending, and then waits for the response. */
     @ParameterizedTest
     @EnumSource
     void storesThePushOfAClientThatClosesItsHalfAndWaits(Transport transport) throws Exception {
@@ -176,7 +178,7 @@ class DeparturesTest {
         }
     }
 
-    /** Requests that are read then may have waited in the socket for all that time. */
+    /** A request that is read right after a process pause may have waited in the socket for the whole pause. */
     @Test
     void treatsRequestsAsLateRightAfterAPause() throws Exception {
         AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: no failure looks like a success, and each cause gives one alert. */
+/** Goal: in unusual job scenarios, no failure looks like a success, and each cause raises exactly one alert. */
 class HardJobsTest {
     private JobScene scene;
     private TestServer server;

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Hints in a header: there when something looks wrong, and never in the way. */
+/**
+ * Tests the {@code Quorumgate-Hint} response header, which points out a probable client error without failing the
+ * request.
+ */
 class HintsTest {
     private TestServer server;
 
@@ -42,7 +45,10 @@ class HintsTest {
                 .isFalse();
     }
 
-    /** Clean-up scripts build the path from {@code push_time_seconds}, which has {@code instance=""} for such a group. */
+    /**
+     * Cleanup scripts build the path from {@code push_time_seconds}, which has {@code instance=""} for a group without
+     * that label.
+     */
     @Test
     void deletesTheGroupWithoutTheLabelIfNoneHasItEmpty() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
@@ -53,7 +59,7 @@ class HintsTest {
         assertThat(server.get("/metrics").text()).doesNotContain("\nm{").contains("\nn{");
 
         server.put("/metrics/job/a", "m 1\n");
-        server.delete("/metrics/job/a/x@base64/=/instance/"); // as the series of {job="a",x=""} have it
+        server.delete("/metrics/job/a/x@base64/=/instance/"); // the scraped labels of {job="a",x=""}
         assertThat(server.get("/metrics").text()).contains("\nm{").doesNotContain("\nn{");
         assertThat(server.delete("/metrics/job/b/x/").header("Quorumgate-Hint"))
                 .isEqualTo("no group {job=\"b\",x=\"\"}; no group has job=\"b\"");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a job states its own schedule in a ping. */
+/** Goal: a job can set its own schedule through ping parameters. */
 class JobSettingsTest {
     private JobScene scene;
     private TestServer server;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The answers to pushes over the limits. */
+/** Tests the responses to pushes that exceed the limits set by the {@code --limit.*} flags. */
 class LimitsTest {
     private static final String REJECTED = "pushed metrics are invalid or inconsistent with existing metrics: ";
     private static final NodeConfig.Limits LIMITS = new NodeConfig.Limits(2, 8, 3, 4, 8, 5);
@@ -167,7 +167,7 @@ class LimitsTest {
         server.put("/metrics/job/b", "");
         server.put("/metrics/job/c", "");
 
-        // An answer may be there before it is counted.
+        // The response may arrive before the counter is updated.
         await().untilAsserted(
                         () -> assertThat(server.get("/metrics?collect[]=node").text())
                                 .contains("quorumgate_pushes_refused_total{reason=\"limit\"} 2\n"));

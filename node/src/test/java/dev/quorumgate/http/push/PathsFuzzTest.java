@@ -14,13 +14,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Goal: whatever comes as a path, it is refused in a short text or names a group that another path can name too; headers are
- * understood or ignored. Method: as {@code BodiesFuzzTest}.
+ * Goal: every push path is either rejected with a short message, or yields a grouping key that can be encoded as a path
+ * again. Every {@code Accept} header is parsed or ignored.
+ *
+ * <p>Method: fuzzing, as in {@code BodiesFuzzTest}.
  */
 class PathsFuzzTest {
     private static final int MESSAGE_LENGTH_MAX = 1000;
 
-    /** The scheme of escaped names has no place for code points of more than five digits. */
+    /** The largest code point in an escaped name: the escaping scheme allows at most five hexadecimal digits. */
     private static final int ESCAPED_MAX = 0xFFFFF;
 
     @FuzzTest(maxDuration = "5m")
@@ -68,7 +70,7 @@ class PathsFuzzTest {
         return "/" + name + "@base64/" + Base64.getUrlEncoder().encodeToString(bytes) + "=";
     }
 
-    /** In the scheme {@code values}. */
+    /** Escapes every character of a label name with the Prometheus {@code values} escaping scheme. */
     private static String escaped(String name) {
         StringBuilder escaped = new StringBuilder("U__");
         name.codePoints()

@@ -18,17 +18,17 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: whatever bytes come as a path, they name the right group or are refused in words that help. Method: request lines
- * over a plain socket, as no client library would send them.
+ * Goal: every push path either identifies the correct group or is rejected with a helpful message.
  *
- * <p>The rules were measured on Pushgateway 1.11.2.
+ * <p>Method: sends request lines over a raw socket, including lines that no client library would send. The expected
+ * behavior was measured on Pushgateway 1.11.2.
  */
 class PathsTest extends SharedServer {
     private static final String UNREADABLE = "400 Bad Request: the request line or the length of the body is invalid; "
             + "in a path, each % needs two hexadecimal digits, %00 is not allowed, and \"..\" must "
             + "not lead out of it";
 
-    /** What follows {@code /metrics/}, and the labels that it means. */
+    /** Returns paths below {@code /metrics/}, each with its expected grouping labels or error message. */
     static Stream<Arguments> groups() {
         return Stream.of(
                 // Escapes are decoded once, over the whole path.
@@ -46,7 +46,7 @@ class PathsTest extends SharedServer {
                 arguments("job/ci/repo/acme%2Fshop/branch/%2f", "{branch=\"/\",job=\"ci\",repo=\"acme/shop\"}"),
                 arguments("job%2Fa%2Fx%2F1", "{job=\"a\",x=\"1\"}"),
                 arguments("job/a/x/1/", "{job=\"a\",x=\"1\"}"),
-                // What other servers take for syntax is data.
+                // Characters that other servers treat as syntax are data.
                 arguments("job/a;b=c", "{job=\"a;b=c\"}"),
                 arguments("job/a;v=1/x;y/1", "improper label name \"x;y\""),
                 arguments("job/a;/x/;", "{job=\"a;\",x=\";\"}"),
@@ -78,7 +78,7 @@ class PathsTest extends SharedServer {
                 arguments("job/a/x@base64/=", "{job=\"a\",x=\"\"}"),
                 arguments("job/a/x@base64/==/y/1", "{job=\"a\",x=\"\",y=\"1\"}"),
                 arguments("job/a/", "{job=\"a\"}"),
-                // Names.
+                // Label names.
                 arguments(
                         "job/a/le/1/quantile/2/instance/3/_/4",
                         "{_=\"4\",instance=\"3\",job=\"a\",le=\"1\",quantile=\"2\"}"),
@@ -86,7 +86,7 @@ class PathsTest extends SharedServer {
                 arguments("job/a/job/b", "{job=\"a\"}"),
                 arguments("job/a/job@base64/Yg", "{job=\"a\"}"),
                 arguments("job/a/z/1/b/2/Z/3", "{Z=\"3\",b=\"2\",job=\"a\",z=\"1\"}"),
-                // Refused.
+                // Invalid paths.
                 arguments("job/a/x", "odd number of components in label string \"/x\""),
                 arguments("job/a/x/1/y", "odd number of components in label string \"/x/1/y\""),
                 arguments("job/a//x/1", "odd number of components in label string \"//x/1\""),

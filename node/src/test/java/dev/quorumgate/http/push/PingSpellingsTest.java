@@ -19,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a ping is a success unless it plainly says that its run has failed or started. */
+/**
+ * Goal: a ping URL counts as a success unless it unambiguously reports a failure or a start, in our syntax or that of
+ * another monitoring tool.
+ */
 class PingSpellingsTest {
     private JobScene scene;
 

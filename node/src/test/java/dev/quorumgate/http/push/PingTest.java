@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a job that reports with nothing but curl gets the right state, runs and metrics. */
+/** Goal: a job that reports only through pings, as with plain curl, gets the correct state, runs and metrics. */
 class PingTest {
     private static final String PING = "/ping/job/backup";
     private static final String GAUGES = "quorumgate_last_run_";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** How pushes that are not stored are counted and logged, whichever way they come. */
+/** Tests how refused pushes are counted and logged, on both push endpoints. */
 class RefusedPushesTest {
     private static final NodeConfig.Limits LIMITS = new NodeConfig.Limits(2, 1000, 2, 1000, 1000, 1000);
 
@@ -45,7 +45,7 @@ class RefusedPushesTest {
         server.close();
     }
 
-    /** The two ways to push. */
+    /** The push endpoints: {@code /metrics/job/…} for one group, and {@code /api/v2/push} for several groups. */
     enum Way {
         GROUP {
             @Override

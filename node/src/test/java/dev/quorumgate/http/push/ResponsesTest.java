@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Responses and log lines for valid requests that fail for another reason. */
+/** Tests the responses and log lines of push requests, mainly when replication fails or an internal error occurs. */
 class ResponsesTest {
     private static final String GROUP = "/metrics/job/a";
     private static final String SECRET = "do not tell";
@@ -129,7 +129,7 @@ class ResponsesTest {
         server.post(GROUP, "m 1\n");
         server.delete(GROUP);
 
-        // An answer may be there before it is counted.
+        // The response may arrive before the counter is updated.
         await().untilAsserted(() -> assertThat(
                         server.get("/metrics?collect[]=node").text().lines())
                 .filteredOn(line -> line.startsWith("pushgateway_http_requests_total")
@@ -220,7 +220,7 @@ class ResponsesTest {
             ctx.res().getOutputStream().write(new byte[1 << 20]);
             throw new IllegalStateException(SECRET);
         })) {
-            // Chunked: an end in good order would make half a scrape look like a whole one.
+            // Ending the chunked response normally would make a partial scrape look complete.
             assertThatThrownBy(() -> get(faulty)).isInstanceOf(EOFException.class);
             assertThat(logs.events())
                     .singleElement()

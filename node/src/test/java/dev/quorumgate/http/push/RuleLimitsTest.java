@@ -9,7 +9,7 @@ import dev.quorumgate.state.apply.TestRules;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The answers to anonymous clients under rules, including the examples of the manual. */
+/** Tests how rules, including the manual's examples, affect the responses to anonymous clients. */
 class RuleLimitsTest extends SharedServer {
     @Test
     void theExampleForATeamRefusesOnlyGrowth() throws IOException {

@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a metric whose type only some pushes state is one metric of that type, so that a script may gain a TYPE line, or lose it. */
+/**
+ * Goal: if only some groups declare a metric's type, all its series are exposed with that type, so a script can add or
+ * remove a TYPE line.
+ */
 class StatedTypesTest extends SharedServer {
     private static final String STATED = "# TYPE m gauge\nm 2\n";
     private static final String PROTOBUF =

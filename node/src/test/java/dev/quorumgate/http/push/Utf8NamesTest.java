@@ -29,8 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: with {@code --push.enable-utf8-names} names may be of any characters, in paths and in bodies, and without it only in
- * protobuf. Method: requests to a server of each kind; what they put into the log says which names were understood.
+ * Goal: with {@code --push.enable-utf8-names}, metric and label names in paths and bodies may contain any character.
+ * Without the flag, only protobuf bodies may use UTF-8 names.
+ *
+ * <p>Method: sends requests to one server with the flag and one without, and checks the names in their command logs.
  */
 class Utf8NamesTest {
     private static final String TEXT = "text/plain";
@@ -56,7 +58,7 @@ class Utf8NamesTest {
         legacy.log.clear();
     }
 
-    /** The path after {@code /metrics/job/a}, and its labels or the mistake. */
+    /** Returns path suffixes for {@code /metrics/job/a}, each with its expected grouping labels or error message. */
     static Stream<Arguments> paths() {
         return Stream.of(
                 arguments("/U__a_2e_b/1", "{a.b=\"1\",job=\"a\"}"),
@@ -191,7 +193,10 @@ class Utf8NamesTest {
                 .build();
     }
 
-    /** Such names differ in memory and are one in the log, which no node could apply then. */
+    /**
+     * Names with different unpaired surrogates would become identical in the Raft log, and no node could apply the
+     * entry.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void refusesHalvesOfSurrogatePairsInNames(String charset) throws IOException {
@@ -210,7 +215,7 @@ class Utf8NamesTest {
         assertThat(utf8.log.commands()).isEmpty();
     }
 
-    /** As an encoder would that does not look at what it writes. */
+    /** Encodes a string without validation, so that unpaired surrogates are preserved. */
     private static byte[] encoded(String text, String charset) {
         ByteBuffer bytes = ByteBuffer.allocate(4 * text.length())
                 .order(charset.endsWith("LE") ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN);

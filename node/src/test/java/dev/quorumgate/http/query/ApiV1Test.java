@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Pushgateway's query API. The expected metrics were recorded from Pushgateway 1.11.2. */
+/** Tests the Pushgateway-compatible query API. The expected metrics were recorded from Pushgateway 1.11.2. */
 class ApiV1Test extends SharedServer {
     private static final String METRICS = "/api/v1/metrics";
     private static final String LABELS = "\"labels\":{\"instance\":\"\",\"job\":\"a\"}";

@@ -30,7 +30,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups to list, look at, delete and push by our own API. That answers have the promised form is OpenApiTest's. */
+/**
+ * Tests listing, reading, deleting and pushing groups through {@code /api/v2}. {@link OpenApiTest} checks the response
+ * schemas.
+ */
 class ApiV2Test extends SharedServer {
     private static final String GROUPS = "/api/v2/groups";
     private static final String PUSH = "/api/v2/push";
@@ -207,7 +210,10 @@ class ApiV2Test extends SharedServer {
         }
     }
 
-    /** The node was started without the flag since: what looks like an escaped name is a name there. */
+    /**
+     * Simulates a restart without {@code --push.enable-utf8-names}: paths are no longer unescaped, so no path reaches a
+     * stored UTF-8 label name.
+     */
     @Test
     void reportsNoPathForAGroupWithoutOne() throws IOException {
         server.log.append(TestPushes.put(TestPushes.key("a", "x.", "v"))).join();
@@ -291,7 +297,7 @@ class ApiV2Test extends SharedServer {
                 .hasSize(1);
     }
 
-    /** With values that are long enough, without waiting for any of them. */
+    /** A very long label value exceeds the matching limit at once, so the test does not wait for a slow match. */
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource({"GET,", "DELETE,&dry_run=true", "DELETE,"})
     void refusesPatternsThatTakeTooLong(String method, String more) throws IOException {
@@ -310,7 +316,7 @@ class ApiV2Test extends SharedServer {
                 .isZero();
     }
 
-    /** More may be there by then than this node knew of. */
+    /** When the deletion is applied, the state may contain groups that the receiving node had not yet seen. */
     @Test
     void reportsADeleteThatTimedOut() throws IOException {
         server.log.hold();
@@ -325,7 +331,7 @@ class ApiV2Test extends SharedServer {
         assertThat(server.log.latest().byKey().size()).isEqualTo(1);
     }
 
-    /** On a separate thread, because the common pool may have only one on two cores. */
+    /** Sends a request on a new thread, because the common pool may have only one thread on two cores. */
     private static CompletableFuture<Reply> asking(String method, String target) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -503,7 +509,9 @@ class ApiV2Test extends SharedServer {
         assertThat(server.log.latest().byName().get("m")).isNull();
     }
 
-    /** Each push is within the limit; what they come to with their labels must be, too. */
+    /**
+     * Each push is within the size limit, but the combined size of all pushes with their grouping labels must also fit.
+     */
     @Test
     void limitsTheLabelsOfAllPushesTogether() throws IOException {
         StringBuilder body = new StringBuilder();
@@ -552,7 +560,7 @@ class ApiV2Test extends SharedServer {
         return MAPPER.readTree(reply.text());
     }
 
-    /** A query with its values encoded. */
+    /** URL-encodes the parameter values of a query string. */
     private static String encoded(String query) {
         List<String> parameters = new ArrayList<>();
         for (String parameter : (query == null ? "" : query).split("&", -1)) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the rules decide whether a job has run and whether it has worked. */
+/** Goal: rules determine whether a job is overdue and whether its runs have failed. */
 class JobRulesApiTest {
     private static final String BACKUP = "/metrics/job/backup";
 

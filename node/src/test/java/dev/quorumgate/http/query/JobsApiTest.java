@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the state of a job follows its pushes, refusals and deletions. */
+/** Goal: the job state in the API reflects the job's accepted pushes, refused pushes and deletions. */
 class JobsApiTest {
     private TestServer server;
 

@@ -37,10 +37,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code openapi.json} says what the server does, no more and no less.
+ * Goal: {@code openapi.json} describes exactly what the server does.
  *
- * <p>Method: requests to each operation with each of its parameters, one for each status that the file names; each answer is
- * held against the schema that the file has for it. What the file names and no request asked for fails the test.
+ * <p>Method: calls every operation with every documented parameter, provokes every documented status, and validates
+ * each response against its schema. A documented parameter or status that no request covers fails the test.
  */
 class OpenApiTest extends SharedServer {
     private static final String BASE = "/api/v2";
@@ -50,7 +50,10 @@ class OpenApiTest extends SharedServer {
 
     private final JsonNode file = read("/openapi.json");
 
-    /** These paths are beside the API and answer in plain text, so they are taken out of {@link #file} and checked by themselves. */
+    /**
+     * The ping paths, which are outside {@code /api/v2} and return plain text. They are removed from {@link #file} and
+     * checked separately.
+     */
     private final Map<String, JsonNode> pings = takeOut("/ping/job/{job}", "/ping/job/{job}/{report}");
 
     private final Set<String> asked = new TreeSet<>();
@@ -219,7 +222,7 @@ class OpenApiTest extends SharedServer {
         }
         server.log.failAppends(new StoreFullException("the disk of n1 is nearly full"));
         ask("POST", "/push", "", good, 507);
-        // Takes as long as a connection may stand still; BodiesTest has it for pushes, and this is the same reader.
+        // Provoking 408 would take the whole idle timeout. PushBodyReadingTest covers it, with the same body reader.
         asked.add("post /push 408");
     }
 
@@ -340,7 +343,10 @@ class OpenApiTest extends SharedServer {
         }
     }
 
-    /** The methods of each path, as {@code Allow} lists them. OpenAPI can describe only the plain path of a group with one label. */
+    /**
+     * Returns the HTTP methods of each route, formatted like the {@code Allow} header. OpenAPI can describe only the
+     * plain path of a group with one label.
+     */
     private static Map<String, String> served() {
         Map<String, Set<String>> methods = new TreeMap<>();
         server.routes().stream()
@@ -375,7 +381,10 @@ class OpenApiTest extends SharedServer {
         return check(method, path, server.ask(method, BASE + target, sent, JSON), status);
     }
 
-    /** Holds an answer against the schema that the file has for it. */
+    /**
+     * Validates a response against its schema in {@code openapi.json}, records the status as covered, and returns the
+     * parsed body.
+     */
     private JsonNode check(String method, String path, Reply reply, int status) throws IOException {
         assertThat(reply.status()).as("%s %s: %s", method, path, reply.text()).isEqualTo(status);
         String pointer =
@@ -408,7 +417,10 @@ class OpenApiTest extends SharedServer {
                 .toList();
     }
 
-    /** Each parameter and each status that the file promises. */
+    /**
+     * Returns every parameter and response status that {@code openapi.json} documents, each prefixed with its method
+     * and path.
+     */
     private Set<String> promised() {
         Set<String> promised = new TreeSet<>();
         file.get("paths")

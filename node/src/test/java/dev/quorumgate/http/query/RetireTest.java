@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a retired job or check is gone, whatever was left of it, and an undo brings it back as it was. */
+/**
+ * Goal: retiring a job or check removes it, even if its groups have expired or were deleted, and an undo restores its
+ * previous state.
+ */
 @Tag("slow")
 class RetireTest {
     private final JobScene scene;
@@ -46,7 +49,7 @@ class RetireTest {
         scene.close();
     }
 
-    /** Each step is a host and what happens to it, ten minutes after the step before. */
+    /** Each scenario step has the form {@code host:action}, and happens ten minutes after the previous step. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             stored                      | 9 | failing | a:hourly a:fails

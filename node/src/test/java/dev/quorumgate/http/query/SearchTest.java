@@ -13,7 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: one search finds jobs, metric names and label values, and a deletion removes exactly what it finds. */
+/**
+ * Goal: a search matches job names, metric names and label values, and a deletion by search removes exactly the
+ * matching groups.
+ */
 class SearchTest extends SharedServer {
     @BeforeEach
     void pushGroups() throws IOException {

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a selector deletes exactly its series from exactly one group, and a restore undoes that. Each series has its own value. */
+/**
+ * Goal: a selector deletes exactly the matching series from one group, and a restore undoes the deletion. Each test
+ * series has a unique value, which identifies it in assertions.
+ */
 class SeriesApiTest {
     private static final String GROUP = "/job/web";
     private static final String METRICS = """
@@ -230,7 +233,7 @@ class SeriesApiTest {
         assertThat(text().hashCode()).isEqualTo(before);
     }
 
-    /** Pushes this number of series in parts of 5,000, each behind the header. */
+    /** Pushes {@code count} series in requests of 5,000, and starts each body with {@code header}. */
     private static void pushManyTotals(int count, String header) throws IOException {
         for (int first = 0; first < count; first += 5000) {
             String body = IntStream.range(first, first + 5000)

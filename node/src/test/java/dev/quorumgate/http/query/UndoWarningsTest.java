@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: an operator learns what an undo does to PromQL, and what a second deletion does to the trash. */
+/**
+ * Goal: the operator is warned if restoring a total causes a spike in {@code increase()}, and if deleting a group again
+ * evicts its earlier version from the trash.
+ */
 class UndoWarningsTest {
     private static final String SHOP = "--match={job=\"shop\"}";
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code PUT /api/v1/admin/wipe}: like the Pushgateway, but answered after the wipe. */
+/**
+ * Tests {@code PUT /api/v1/admin/wipe}, which works as in the Pushgateway, but responds only after the groups are
+ * deleted.
+ */
 class WipeTest {
     private static final String WIPE = "/api/v1/admin/wipe";
     private static final String PUSHED = "/metrics?collect[]=pushed";
@@ -46,7 +49,7 @@ class WipeTest {
         assertThat(server.get(PUSHED).text()).contains("m{instance=\"\",job=\"a\"} 2\n");
     }
 
-    /** For those who ask later where everything went. */
+    /** The audit log lets operators find out later why all groups disappeared. */
     @Test
     void isLogged() throws IOException {
         server.put("/metrics/job/a", "m 1\n");

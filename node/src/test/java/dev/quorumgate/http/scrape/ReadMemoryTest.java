@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Goal: only memory that readers still hold is excused from the alarm. */
+/** Goal: the heap alarm discounts only the memory that readers still retain through old state views. */
 class ReadMemoryTest {
     private static final int VALUE_BYTES = 100_000;
 
@@ -33,7 +33,7 @@ class ReadMemoryTest {
         assertThat(isReleased).isFalse();
     }
 
-    /** The thread of an aborted response may still refer to its view during the collection. */
+    /** The thread of an aborted response may still reference its state view during garbage collection. */
     @Test
     void aReleasedViewCountsUntilItIsCollected() {
         StateView[] reader = {CommandExecutor.tried(old, push("b")).next()};

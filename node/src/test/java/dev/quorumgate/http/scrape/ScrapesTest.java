@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a scrape answers, to whom, and when it cannot. */
+/** Tests the scrape endpoint: content negotiation, response content, loss of quorum and slow clients. */
 @Tag("slow")
 class ScrapesTest extends SharedServer {
     private static final String PUSHED = "/metrics?collect[]=pushed";
@@ -42,7 +42,7 @@ class ScrapesTest extends SharedServer {
     private static final String DELIMITED =
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited";
 
-    /** One of each kind, with what needs escapes. */
+    /** A push body with one metric of each type, and with characters that need escaping. */
     private static final String BODY = """
             # HELP c Things \\\\ done,\\nall of them.
             # TYPE c counter
@@ -89,7 +89,7 @@ class ScrapesTest extends SharedServer {
                 arguments("text/plain," + DELIMITED, TEXT + "underscores"),
                 arguments(DELIMITED + ",text/plain", PROTOBUF + "underscores"),
                 arguments(";;,q=x,\"", TEXT + "underscores"),
-                // What Prometheus 3 sends, first without and then with native histograms.
+                // The headers of Prometheus 3, without and with native histograms.
                 arguments(
                         "application/openmetrics-text;version=1.0.0;escaping=allow-utf-8;q=0.5,"
                                 + "application/openmetrics-text;version=0.0.1;q=0.4,"
@@ -110,7 +110,7 @@ class ScrapesTest extends SharedServer {
     void answersInTheFormatThatIsPreferred(String accept, String contentType) throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
-        // The second line does not count.
+        // The second Accept header is ignored.
         Reply reply = server.get(PUSHED, "Accept: " + accept, "Accept: " + DELIMITED);
 
         assertThat(reply.status()).isEqualTo(200);
@@ -408,7 +408,7 @@ class ScrapesTest extends SharedServer {
             fresh.get("/nope");
             fresh.get("/-/healthy");
 
-            // An answer may be there before it is counted.
+            // The response may arrive before the counter is updated.
             await().untilAsserted(
                             () -> assertThat(fresh.get(NODE).text()).contains("handler=\"healthy\"", "size_bytes_sum"));
             String text = fresh.get(NODE).text();
@@ -563,14 +563,14 @@ class ScrapesTest extends SharedServer {
         }
     }
 
-    /** More in all than the buffers of a connection can hold. */
+    /** Pushes enough data that a scrape exceeds the socket buffers. */
     private static void pushMuch(TestServer server, String letter) throws IOException {
         for (int i = 0; i < 16; i++) {
             server.put("/metrics/job/a/i/" + i, "m{v=\"" + letter.repeat(900_000) + "\"} 1\n");
         }
     }
 
-    /** The view comes from the log's own thread, which must not be the one that writes to the client. */
+    /** Starts a scrape whose state view is delivered on the log's thread. That thread must not write the response. */
     private static void scrapeWithTheAnswerOfTheLog(RawConnection connection) throws IOException {
         server.log.hold();
         connection.send(RawConnection.head("GET", PUSHED));
