@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: bodies wait for memory instead of being refused. Method: clients hold back the ends of more bodies than fit. */
+/**
+ * Goal: request bodies wait for memory instead of being rejected.
+ *
+ * <p>Method: clients start more bodies than fit into the budget, and delay sending the rest.
+ */
 @Tag("slow")
 class BodyMemoryBudgetTest {
     private static final String GROUP = "/metrics/job/a";
@@ -107,7 +111,7 @@ class BodyMemoryBudgetTest {
         }
     }
 
-    /** The client may have sent newer values to another node. */
+    /** The push must be dropped, because the client may have sent newer values to another node. */
     @Test
     void aBodyIsDroppedIfItsClientHasGoneDuringALongPause() throws IOException {
         try (TestServer server = patient().start()) {

@@ -21,7 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: requests on one connection do not disturb each other. Method: a client that begins several and breaks one off. */
+/**
+ * Goal: HTTP/2 requests on one connection do not interfere with each other.
+ *
+ * <p>Method: a client opens several streams, and cancels or stalls some of them.
+ */
 @Tag("slow")
 class Http2Test {
     private static final String GROUP = "/metrics/job/a";
@@ -97,7 +101,7 @@ class Http2Test {
             await().untilAsserted(() -> assertThat(ownMetrics(server))
                     .contains("pushgateway_http_requests_total{code=\"" + status + "\",handler=\"" + handler + "\""));
             assertThat(server.refusals.entries()).hasSize(method.equals("PUT") ? 1 : 0);
-            // The client of the scrape warns that it trusts any certificate.
+            // The test's TLS client logs a warning that it trusts any certificate.
             assertThat(logs.events()).allMatch(event -> event.getLoggerName().contains("SslContextFactory"));
         }
     }
@@ -116,7 +120,7 @@ class Http2Test {
         try (TestServer server = start(TestServer.with().scrapes(1, Duration.ZERO));
                 Http2Client client = new Http2Client(server)) {
             Http2Client.Exchanged push = client.begin("PUT", GROUP, true);
-            push.send("m{v=\"" + "x".repeat(900_000) + "\"} 1\n", true); // more than the client has room for
+            push.send("m{v=\"" + "x".repeat(900_000) + "\"} 1\n", true); // exceeds the client's window
             assertThat(push.status()).isEqualTo(200);
             Http2Client.Exchanged stuck = client.begin("GET", "/metrics", false);
             assertThat(stuck.status()).isEqualTo(200);
@@ -137,14 +141,14 @@ class Http2Test {
                 Http2Client second = new Http2Client(server, 0);
                 Http2Client third = new Http2Client(server, 0)) {
             for (Http2Client client : List.of(first, second, third)) {
-                for (int i = 0; i < 100; i++) { // in all more than there are threads
+                for (int i = 0; i < 100; i++) { // in total, more than the thread pool size
                     assertThat(client.begin("GET", path, false).status()).isEqualTo(status);
                 }
             }
         }
     }
 
-    /** As curl 7.88 does. Jetty allows 128 resets per second. */
+    /** curl 7.88 resets finished streams. By default, Jetty allows only 128 resets per second. */
     @Test
     void keepsTheConnectionOfAClientThatResetsFinishedStreams() throws Exception {
         try (TestServer server = start(TestServer.with());
@@ -157,7 +161,7 @@ class Http2Test {
             }
 
             client.reset(finished);
-            client.reset(finished); // instead of the server, which resets a stream whose body it has not read
+            client.reset(finished); // simulates the server's reset of a stream with an unread body
 
             Http2Client.Exchanged last = client.begin("GET", "/-/healthy", false);
             assertThat(last.status()).isEqualTo(200);
@@ -172,7 +176,7 @@ class Http2Test {
                 Http2Client client = new Http2Client(server)) {
             List<Http2Client.Exchanged> unanswered = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
-                // Responses to other requests must not make these resets free.
+                // Responses to other requests must not exempt these resets from the rate limit.
                 assertThat(client.begin("PUT", GROUP, false).status()).isEqualTo(200);
                 Http2Client.Exchanged push = client.begin("PUT", GROUP, true);
                 unanswered.addAll(List.of(push, push));

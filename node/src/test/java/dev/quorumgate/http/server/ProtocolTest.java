@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** HTTP itself: invalid and unusual requests, and the beginning and end of connections. */
+/** Tests HTTP protocol handling: malformed and unusual requests, and the connection lifecycle. */
 @Tag("slow")
 class ProtocolTest extends SharedServer {
     private static final String GROUP = "/metrics/job/a";
@@ -131,16 +131,22 @@ class ProtocolTest extends SharedServer {
         assertThat(server.log.commands()).isEmpty();
     }
 
-    /** The answer may be there, and the connection closed for more, before the last of a long request is on its way. */
+    /**
+     * Sends a request and ignores write errors, because the server may respond and close the connection before a long
+     * request is fully sent.
+     */
     private static void sendAsMuchAsIsTaken(RawConnection connection, String request) {
         try {
             connection.send(request);
         } catch (IOException e) {
-            // what the answer is shows whether it is for that reason
+            // The caller checks the response, which shows whether the server closed early on purpose.
         }
     }
 
-    /** A proxy that uses the length would expect the next request at another place, so the connection is not reused. */
+    /**
+     * A proxy that honors Content-Length would expect the next request at a different offset, so the connection is not
+     * reused.
+     */
     @Test
     void prefersChunksToContentLengthAndClosesTheConnection() throws IOException {
         try (RawConnection connection = server.connect()) {
@@ -182,11 +188,11 @@ class ProtocolTest extends SharedServer {
         try (RawConnection connection = server.connect()) {
             for (int i = 0; i < 2; i++) {
                 connection.send("GET /group?job=a HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-                // They do not say what they call the server: it is where they have connected to.
+                // Without a Host header, the server uses the address that the client connected to.
                 assertThat(connection.receive().text())
                         .contains("http://127.0.0.1:" + server.port() + "/metrics/job/a<");
             }
-            // Chunks did not exist yet: the end of the connection ends the scrape.
+            // HTTP/1.0 has no chunked encoding, so closing the connection ends the response.
             connection.send("GET /metrics?collect[]=pushed HTTP/1.0\r\n\r\n");
             Reply scrape = connection.receive();
             assertThat(scrape.hasHeader("Transfer-Encoding")).isFalse();
@@ -212,7 +218,7 @@ class ProtocolTest extends SharedServer {
         assertThat(server.get("/-/healthy").hasHeader("Server")).isFalse();
     }
 
-    /** Each path may have a megabyte, so a cache of them could fill the heap. */
+    /** A request path can be a megabyte long, so caching paths could fill the heap. */
     @Test
     void keepsNoPathsOfPastRequests() throws IOException {
         List<WeakReference<String>> paths = new CopyOnWriteArrayList<>();
@@ -295,7 +301,7 @@ class ProtocolTest extends SharedServer {
     @Test
     void toleratesAClientThatDisconnectsDuringAScrape() throws IOException {
         for (int i = 0; i < 16; i++) {
-            // More in all than the buffers of a connection can hold, so that the server is still writing.
+            // The total exceeds the socket buffers, so that the server is still writing at the disconnect.
             server.put(GROUP + "/i/" + i, "m{v=\"" + "x".repeat(900_000) + "\"} 1\n");
         }
         try (Logs logs = Logs.open(Level.DEBUG, RequestFailureHandler.class);
@@ -334,7 +340,7 @@ class ProtocolTest extends SharedServer {
         }
     }
 
-    /** Takes as long as a stop may. */
+    /** This test waits for the full shutdown timeout of 20 seconds. */
     @Tag("long")
     @Test
     void abortsRequestsThatOutlastTheStopTimeout() throws IOException {
@@ -453,7 +459,9 @@ class ProtocolTest extends SharedServer {
         }
     }
 
-    /** Returns when a connection has been ended that is younger than all others, and has stood still within a request. */
+    /**
+     * Waits for one idle timeout, by opening a new connection that stalls in mid-request until the server closes it.
+     */
     private static void awaitIdleTimeout(TestServer server) throws IOException {
         try (RawConnection head = server.connect()) {
             head.send("PUT /metrics/job/a HTTP/1.1\r\nHost:");

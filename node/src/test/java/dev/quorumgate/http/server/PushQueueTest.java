@@ -17,7 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: pushes wait for their turn in their order, and hold up nobody else. Method: one push at a time has its turn, and the log holds it. */
+/**
+ * Goal: pushes wait for a permit in arrival order, and do not block other requests.
+ *
+ * <p>Method: the queue has a single permit, and the log blocks the push that holds it.
+ */
 class PushQueueTest {
     private final List<RawConnection> clients = new ArrayList<>();
 
@@ -102,7 +106,7 @@ class PushQueueTest {
         }
     }
 
-    /** A stop shortens the idle timeout to half a second. */
+    /** Queued pushes must survive the idle timeout, because shutdown shortens it to half a second. */
     @Test
     void aWaitingPushOutlastsTheIdleTimeout() throws IOException {
         try (TestServer server = TestServer.with()

@@ -12,7 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: no order of events loses a request or leaks capacity. Method: one thread runs the steps of many requests in a seeded random order. */
+/**
+ * Goal: no order of events loses a queued request or leaks queue capacity.
+ *
+ * <p>Method: one thread runs the steps of many requests in a seeded random order.
+ */
 class QueueTicketTest {
     private static final int REQUESTS = 30;
     private static final int[] BODY_BYTES = {
@@ -105,7 +109,10 @@ class QueueTicketTest {
             steps.add(ticket::close);
         }
 
-        /** A client may disconnect at any time, so some steps race with a close. */
+        /**
+         * Schedules a step, and sometimes also a racing close of the ticket, because a client may disconnect at any
+         * time.
+         */
         private void later(QueueTicket ticket, Runnable step) {
             steps.add(step);
             if (oneIn(10)) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Log lines about requests. */
+/** Tests the access log and the log lines for refused pushes. */
 class RequestLogsTest extends SharedServer {
     @Test
     void logsEachRequestWithoutSecrets() throws IOException {
@@ -71,7 +71,7 @@ class RequestLogsTest extends SharedServer {
         }
     }
 
-    /** The text of the Pushgateway, because people search their logs for it. */
+    /** The log message matches the Pushgateway's, because operators search their logs for it. */
     @Test
     void logsAConflictAsAnError() throws IOException {
         try (Logs logs = Logs.open()) {
@@ -90,7 +90,10 @@ class RequestLogsTest extends SharedServer {
         }
     }
 
-    /** A request is logged after its answer, so that those of earlier tests may be among them. */
+    /**
+     * Waits for an access log event with the given key and value. Requests are logged after their response, so the
+     * captured events may include requests of earlier tests.
+     */
     private static ILoggingEvent awaitAccess(Logs logs, String key, String value) {
         return await().until(
                         () -> logs.events().stream()

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The thread of the log serves all pushes, so it must not write to clients or to the access log. */
+/**
+ * Tests that HTTP threads send the responses. The command log's thread serves all pushes, so it must not write to
+ * clients or to the access log.
+ */
 class ResponseThreadsTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(ints = {200, 507})

@@ -34,7 +34,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: connections are protected as {@code tls_server_config} says. Method: real handshakes, by curl and by {@code openssl}. */
+/**
+ * Goal: connections use the TLS settings in {@code tls_server_config}.
+ *
+ * <p>Method: real handshakes with curl and {@code openssl}.
+ */
 @Tag("slow")
 class TlsTest {
     @TempDir
@@ -228,7 +232,7 @@ class TlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"--http2", "--http1.1"})
     void finishesWhatIsUnderWayWhenItStops(String version) throws Exception {
-        // The common pool may have one thread only, on two cores.
+        // On two cores, the common pool may have only one thread.
         Executor eachOnItsThread = task -> new Thread(task).start();
         TestServer stopping = start(TestCertificates.server("ec"));
         int port = stopping.port();
@@ -240,7 +244,7 @@ class TlsTest {
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(stopping::stop, eachOnItsThread);
         await().untilAsserted(
                         () -> assertThatThrownBy(() -> RawConnection.open(port)).isInstanceOf(IOException.class));
-        // Longer than a connection may be idle while the server stops.
+        // Longer than the idle timeout during shutdown.
         assertThat(stopped).failsWithin(Duration.ofSeconds(1));
         stopping.log.release();
 

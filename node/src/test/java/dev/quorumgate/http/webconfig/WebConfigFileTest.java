@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: an unusable file changes nothing for HTTP and gRPC, which share the state, and is reported until it is repaired. */
+/**
+ * Goal: an invalid web configuration file leaves the active configuration, which HTTP and gRPC share, unchanged. The
+ * error is reported until the file is fixed.
+ */
 @Tag("slow")
 class WebConfigFileTest {
     private static final String USERS =

@@ -9,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Goal: for every file, the readers return problems quickly and never fail otherwise. Method: interesting inputs are kept in
- * the resources of this class and used in each run; {@code JAZZER_FUZZ=1} searches for more.
+ * Goal: for any input, the web configuration and PEM parsers finish quickly, and fail only with validation errors.
+ *
+ * <p>Method: each run replays the inputs stored in this class's resources. {@code JAZZER_FUZZ=1} searches for more.
  */
 class WebConfigFuzzTest {
     private static final Path FILE = Path.of("/etc/web.yml");

@@ -165,7 +165,10 @@ class WebConfigReaderTest {
         assertThat(config.toString()).doesNotContain(HASH);
     }
 
-    /** zsh shows this character after output without a line feed, and people copy it with the hash. */
+    /**
+     * zsh prints a percent sign after output without a trailing newline, and users copy it along with the password
+     * hash.
+     */
     @Test
     void acceptsAHashWithAStrayPercentSign() {
         assertThat(read("basic_auth_users: {a: " + HASH + "%}").passwords())

@@ -16,8 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: every double is shown by the shortest decimal that reads back as it, and of several by the closest. Method: each
- * result is held against the two decimals of its length, and the two of one digit less, around the exact value.
+ * Goal: every double is formatted as the shortest decimal that parses back to the same value, and as the closest if
+ * there are several.
+ *
+ * <p>Method: compares each result with the exact value, rounded up and down to the same number of digits and to one
+ * digit fewer.
  */
 class DecimalsTest {
     private static final double[] NEIGHBOURHOODS = {1e-5, 1e-4, 1, 1e5, 1e6, 1L << 53, Long.MAX_VALUE, Double.MIN_NORMAL

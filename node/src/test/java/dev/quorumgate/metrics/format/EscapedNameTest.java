@@ -6,8 +6,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: names in paths are unescaped as the Pushgateway does it. Method: a table of names that were measured on
- * Pushgateway 1.11.2.
+ * Goal: label names in paths are unescaped as in the Pushgateway.
+ *
+ * <p>Method: a table of results recorded from Pushgateway 1.11.2.
  */
 class EscapedNameTest {
     @ParameterizedTest(name = "\"{0}\"")

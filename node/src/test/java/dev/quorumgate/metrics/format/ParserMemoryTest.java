@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a large body is charged for its lines and labels, and never for more than the worst case. */
+/**
+ * Goal: the memory reserved for parsing a large body depends on its lines and labels, and never exceeds the worst-case
+ * estimate.
+ */
 class ParserMemoryTest {
     private static final int BYTES = 2 << 20;
 

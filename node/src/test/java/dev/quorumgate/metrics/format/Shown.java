@@ -15,7 +15,10 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Parsed families as short lines that tests compare: {@code gauge m{a="b"} 1}, {@code histogram h{} count=3 1:2}. */
+/**
+ * Formats parsed metric families as short lines for assertions, such as {@code gauge m{a="b"} 1} and {@code histogram
+ * h{} count=3 1:2}.
+ */
 public final class Shown {
     private Shown() {}
 
@@ -112,7 +115,7 @@ public final class Shown {
                 + (exemplar.hasTimestamp() ? " " + time(exemplar.getTimestamp()) : "");
     }
 
-    /** Seconds with nine decimal places. */
+    /** Formats a timestamp as seconds with nine decimal places. */
     private static String time(Timestamp time) {
         return BigDecimal.valueOf(time.getSeconds())
                 .add(BigDecimal.valueOf(time.getNanos(), 9))

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: bytes are UTF-8 exactly when a strict decoder of the JDK says so. Method: random bytes that are nearly UTF-8. */
+/**
+ * Goal: {@link Utf8} accepts exactly the byte sequences that the JDK's strict UTF-8 decoder accepts.
+ *
+ * <p>Method: randomly corrupts and truncates valid UTF-8.
+ */
 class Utf8Test {
     private static final int[] EDGES = {0, 0x7F, 0x80, 0x7FF, 0x800, 0xD7FF, 0xE000, 0xFFFF, 0x10000, 0x10FFFF};
 

@@ -8,7 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class MetricCursorTest {
-    /** The long one needs two bytes for its length. */
+    /** The label values to test. The longest needs a two-byte length prefix. */
     private static final List<String> VALUES = List.of("", "a", "v".repeat(200));
 
     @Test

@@ -26,13 +26,18 @@ import java.util.zip.GZIPInputStream;
 import org.xerial.snappy.SnappyFramedInputStream;
 
 /**
- * Goal: whatever bytes come as a body, they are refused in a short text, or give families that scrapers can read. Method:
- * coverage-guided fuzzing with {@code JAZZER_FUZZ=1}; otherwise the seeds and problems in {@code BodiesFuzzTestInputs} alone.
+ * Goal: every push body is either rejected with a short message, or yields metric families that scrapers can read.
+ *
+ * <p>Method: coverage-guided fuzzing with {@code JAZZER_FUZZ=1}. Otherwise, replays only the seeds and past failures in
+ * {@code BodiesFuzzTestInputs}.
  */
 class BodiesFuzzTest {
     private static final int BYTES_MAX = 1 << 20;
 
-    /** First lines have up to 200 characters of the body, once or twice, and details 120 more. */
+    /**
+     * The maximum error message length. The first line quotes up to 200 characters of the body once or twice, and the
+     * details quote 120 more.
+     */
     private static final int MESSAGE_LENGTH_MAX = 1000;
 
     @FuzzTest(maxDuration = "5m")
@@ -80,7 +85,6 @@ class BodiesFuzzTest {
         }
     }
 
-    /** A parser of bodies. */
     private interface Parser {
         List<PushedFamily> parse(byte[] body, int length, NameRules rules) throws MalformedPushException;
     }
@@ -95,7 +99,10 @@ class BodiesFuzzTest {
         }
     }
 
-    /** Stored data must be unchanged after it was exposed in protobuf and pushed again; with text, after the second time. */
+    /**
+     * Asserts that stored families are unchanged after they are exposed as protobuf and pushed again. The text format
+     * must be stable from the second round trip on.
+     */
     private static void assertStays(List<PushedFamily> pushed, NameRules rules) {
         List<MetricFamily> stored = stored(pushed);
         byte[] protobuf = protobuf(stored);
@@ -118,7 +125,7 @@ class BodiesFuzzTest {
         }
     }
 
-    /** The families as groups hold them; none if the push contradicts itself. */
+    /** Returns the families as a group would store them, or an empty list if the push is inconsistent. */
     private static List<MetricFamily> stored(List<PushedFamily> pushed) {
         Command command = TestPushes.put(
                 TestPushes.key("a", "instance", "b"),

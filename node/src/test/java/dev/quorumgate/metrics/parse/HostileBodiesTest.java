@@ -28,9 +28,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: no body breaks a parser or keeps it busy. Method: valid bodies changed at random give families or a
- * {@link MalformedPushException}, nothing else; and bodies made so that a careless parser would need the square of their size
- * are read within seconds.
+ * Goal: no push body crashes or stalls a parser.
+ *
+ * <p>Method: randomly mutated bodies must either parse or throw {@link MalformedPushException}. Bodies that would take
+ * a naive parser quadratic time must be processed within seconds.
  */
 @Tag("slow")
 class HostileBodiesTest {
@@ -92,7 +93,7 @@ class HostileBodiesTest {
         }
     }
 
-    /** Accepted data must be readable for later stages. */
+    /** Asserts that later stages can read the parsed families. */
     private static void assertValid(List<PushedFamily> families) {
         assertThat(Shown.lines(families)).isNotNull();
         assertThat(families).extracting(PushedFamily::name).doesNotHaveDuplicates();
@@ -153,7 +154,7 @@ class HostileBodiesTest {
         return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Different for each number, and with the same hash code for all. */
+    /** Returns a distinct string for each number. All returned strings have the same hash code. */
     private static String colliding(int number) {
         StringBuilder text = new StringBuilder();
         for (int bit = 0; bit < 20; bit++) {

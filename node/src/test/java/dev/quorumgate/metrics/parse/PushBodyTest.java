@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xerial.snappy.SnappyFramedOutputStream;
 
-/** The rules were measured on Pushgateway 1.11.2; {@code docs/differences.md} lists the exceptions. */
+/**
+ * Tests decompression and format detection of push bodies. The expected behavior was measured on Pushgateway 1.11.2;
+ * {@code docs/differences.md} lists the exceptions.
+ */
 class PushBodyTest {
     private static final int BYTES_MAX = 100_000;
     private static final String TEXT = "m 1\n";
@@ -292,7 +295,10 @@ class PushBodyTest {
         return out.toByteArray();
     }
 
-    /** A gzip member with an extra field of two bytes, a name and comment that are empty, and a checksum of its header. */
+    /**
+     * Returns the gzip member with all optional header fields: a two-byte extra field, an empty name, an empty comment
+     * and a header checksum.
+     */
     private static byte[] withOptionalFields(byte[] gzip) {
         byte[] header = join(Arrays.copyOf(gzip, 10), hex("0200 FFFF 00 00"));
         header[3] = 0x1E;

@@ -20,8 +20,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: OpenMetrics is read as its specification has it, and a body that is none is still what it is without us: text. Method:
- * a row for each rule; bodies are given without the line {@code # EOF}.
+ * Goal: OpenMetrics is parsed according to its specification, and any other body is parsed as the Prometheus text
+ * format, as in the Pushgateway.
+ *
+ * <p>Method: one test case per rule. The cases omit the final {@code # EOF} line.
  */
 class OpenMetricsParserTest {
     private static final String OPEN_METRICS = "application/openmetrics-text; version=1.0.0; charset=utf-8";
@@ -271,7 +273,10 @@ class OpenMetricsParserTest {
         assertThatThrownBy(() -> parse(body)).isInstanceOf(MalformedPushException.class);
     }
 
-    /** Bodies, and whether they are taken for OpenMetrics. */
+    /**
+     * Returns content types and bodies, each with the parsed sample that shows whether the body was read as OpenMetrics
+     * or as text.
+     */
     static Stream<Arguments> readAsText() {
         return Stream.of(
                 arguments(OPEN_METRICS, "# TYPE x counter\nx_total 1\n# EOF\n", "counter x_total{} 1"),

@@ -14,8 +14,10 @@ import java.io.OutputStream;
 import java.util.concurrent.CompletionException;
 
 /**
- * Goal: whatever bytes come as an export, they are refused in a short text, or become totals that a scrape can show. Method: coverage-guided
- * fuzzing with {@code JAZZER_FUZZ=1}; otherwise the seeds in {@code OtlpFuzzTestInputs} alone, which the SDKs for Node and Java have sent.
+ * Goal: every OTLP export body is either rejected with a short message, or yields totals that a scrape can render.
+ *
+ * <p>Method: coverage-guided fuzzing with {@code JAZZER_FUZZ=1}. Otherwise, replays only the seeds in
+ * {@code OtlpFuzzTestInputs}, which were recorded from the Node.js and Java SDKs.
  */
 class OtlpFuzzTest {
     @FuzzTest(maxDuration = "5m")

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The names, labels and values that metrics of OpenTelemetry have in Prometheus. */
+/** Tests the translation of OpenTelemetry metrics to Prometheus names, labels and values. */
 class OtlpTranslationTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

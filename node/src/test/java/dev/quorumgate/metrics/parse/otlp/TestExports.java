@@ -20,7 +20,10 @@ public final class TestExports {
     public static final AggregationTemporality DELTA = AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA;
     public static final AggregationTemporality CUMULATIVE = AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE;
 
-    /** Whole milliseconds, which distinguish processes only together with an id. */
+    /**
+     * The default start time of data points, in nanoseconds. It has only millisecond resolution, so it identifies a
+     * process only together with an instance ID.
+     */
     public static final long START = 1_600_000_000_001_000_000L;
 
     public static final long TIME = START + 60_000_000_000L;
@@ -42,7 +45,7 @@ public final class TestExports {
         }
     }
 
-    /** Returns the export of a process of the service {@code etl}. */
+    /** Returns an export request from the given instance of the service {@code etl}. */
     public static ExportMetricsServiceRequest ofProcess(String instance, Metric.Builder... metrics) {
         return request(resource("service.name=etl service.instance.id=" + instance, metrics));
     }
@@ -99,7 +102,7 @@ public final class TestExports {
         return metric;
     }
 
-    /** Returns a point with these observations. */
+    /** Returns a histogram data point that counts the observations in buckets with the given bounds. */
     public static HistogramDataPoint.Builder buckets(List<Double> bounds, List<Integer> observations) {
         Long[] counts = new Long[bounds.size() + 1];
         Arrays.fill(counts, 0L);
@@ -121,7 +124,10 @@ public final class TestExports {
         return metric;
     }
 
-    /** Returns a point with the highest scale at which these observations fit into 160 buckets of each sign, as SDKs choose it. */
+    /**
+     * Returns an exponential histogram data point. Like the SDKs, uses the highest scale at which the observations fit
+     * into 160 buckets per sign.
+     */
     public static ExponentialHistogramDataPoint.Builder exponentialBuckets(List<Integer> observations) {
         int scale = 20;
         while (Math.max(
@@ -141,7 +147,7 @@ public final class TestExports {
                 .setNegative(byIndex(observations, -1, scale).buckets());
     }
 
-    /** Returns the index that OTLP gives the bucket of a positive number. */
+    /** Returns the OTLP exponential bucket index of a positive value at the given scale. */
     public static int indexOf(int value, int scale) {
         return ((int) Math.ceil(Math.scalb(Math.log(value) / Math.log(2), 20)) - 1) >> (20 - scale);
     }

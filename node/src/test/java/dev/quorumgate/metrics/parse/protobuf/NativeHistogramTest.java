@@ -15,9 +15,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: native histograms are taken if and only if Prometheus takes them at the scrape. Method: one deviation a row. */
+/**
+ * Goal: a native histogram is accepted if and only if Prometheus would accept it in a scrape.
+ *
+ * <p>Method: each test case makes one change to a valid histogram.
+ */
 public class NativeHistogramTest {
-    /** A histogram of integers: 1 and 3 below zero, 2 around it, 4, 4 and 1 above. */
+    /**
+     * Returns a valid integer histogram whose bucket counts are 1 and 3 below zero, 2 in the zero bucket, and 4, 4 and
+     * 1 above zero.
+     */
     public static Histogram.Builder consistent() {
         return Histogram.newBuilder()
                 .setSampleCount(15)
@@ -36,7 +43,10 @@ public class NativeHistogramTest {
                 .addPositiveDelta(-3);
     }
 
-    /** A histogram of floats with the same spans, whose counts do not add up, as those of floats need not. */
+    /**
+     * Returns a valid float histogram with the same spans as {@link #consistent}. Its buckets do not add up to its
+     * count, which float histograms allow.
+     */
     private static Histogram.Builder consistentFloats() {
         return consistent()
                 .clearSampleCount()

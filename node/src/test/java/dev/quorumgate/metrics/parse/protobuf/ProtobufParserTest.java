@@ -35,7 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules were measured on Pushgateway 1.11.2; {@code docs/differences.md} lists the exceptions. */
+/**
+ * Tests the parsing of delimited protobuf pushes. The expected behavior was measured on Pushgateway 1.11.2;
+ * {@code docs/differences.md} lists the exceptions.
+ */
 public class ProtobufParserTest {
     private static final String MALFORMED = "proto: cannot parse invalid wire-format data";
     private static final ByteString NOT_UTF8 = ByteString.copyFrom(new byte[] {'x', (byte) 0xFF});
@@ -163,7 +166,7 @@ public class ProtobufParserTest {
     void keepsEverythingInAMetricButItsLabels(String name, Metric.Builder metric) throws Exception {
         Metric labelled =
                 metric.clone().addLabel(pair("a", "1")).addLabel(pair("b", "2")).build();
-        // A label may be anywhere; here, one also follows the value.
+        // Fields may come in any order, so one label follows the value here.
         ByteString scattered = labelled.toByteString()
                 .concat(Metric.newBuilder().addLabel(pair("c", "3")).build().toByteString());
         ByteString family = family("m", MetricType.COUNTER)
