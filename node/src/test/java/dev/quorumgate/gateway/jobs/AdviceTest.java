@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: no offered rule hides a dead host or adds a false alarm. */
+/** Verifies that a rule suggested for a job neither hides a dead host nor causes a false alert. */
 class AdviceTest {
     private final TestReplica replica = new TestReplica();
 
@@ -30,7 +30,10 @@ class AdviceTest {
         return IntStream.range(0, 60);
     }
 
-    /** Hosts run side by side, daily or on weekdays. One may die, and a laptop may stand in for it once. */
+    /**
+     * Simulates up to three hosts that run a job daily or on weekdays. One host may die, and a laptop may replace that
+     * host for a single run.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void anyOfferedRuleKeepsTheStateRight(int seed) {

@@ -21,15 +21,19 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: each pattern of hosts and containers has the state that the manual predicts, wherever a user looks.
+ * Goal: for each deployment pattern of hosts and containers, the API, the metrics and the CLI show the job state that
+ * the manual predicts.
  *
- * <p>Method: ten nights of each pattern are sent with each source of results, with and without expiry.
+ * <p>Method: ten nightly runs of each pattern are reported through each result source, with and without group expiry.
  */
 @Tag("slow")
 class CheckPatternsTest {
     /**
-     * A row has a name, the nights of each sender, the state, the number of alerts, and the end of the strip. In a night, {@code .} succeeds,
-     * {@code X} fails, {@code R} succeeds in a retry, {@code L} in one 14 hours later, {@code D} dies after its start, and {@code _} is silent. A sender may have a setting.
+     * The test scenarios. The columns are the name, each sender's nightly outcomes, the job state, the alert count, and
+     * the end of the run timeline. A sender's outcomes may be followed by a ping setting.
+     *
+     * <p>Outcomes: {@code .} succeeds, {@code X} fails, {@code R} succeeds on retry, {@code L} succeeds on a retry 14
+     * hours later, {@code D} dies after starting, and {@code _} does not run.
      */
     private static final String TABLE = """
             all hosts are good       | instance/db-1 ..........; instance/db-2 ..........                           | ok      | 0 | ....
@@ -117,7 +121,7 @@ class CheckPatternsTest {
                                         row[0], source, expires, row[1], row[2], Integer.valueOf(row[3]), row[4]))));
     }
 
-    /** Each pattern occurs, with another source and presence than the one before it. */
+    /** Returns a sample of the cases that covers every pattern, while varying the result source and group expiry. */
     static Stream<Arguments> someCases() {
         List<Arguments> all = cases().toList();
         return IntStream.range(0, all.size()).filter(i -> i % 7 == 0).mapToObj(all::get);
@@ -143,7 +147,7 @@ class CheckPatternsTest {
         assertThat(job.path("state").asText()).as(name).isEqualTo(state);
         assertThat(job.get("group_count").asInt() == 0).isEqualTo(expires);
         assertThat(marksOf(job)).endsWith(strip);
-        // A refusal is the reason for the missing run after it.
+        // A refused push explains the missed run after it, so there is only one alert.
         assertThat(scene.samples("quorumgate_job_problem"))
                 .hasSize(source == Source.REFUSAL && state.equals("failing") ? 1 : alerts);
         assertThat(counts())
@@ -157,7 +161,7 @@ class CheckPatternsTest {
                 .isEqualTo(job.get("checks").findValuesAsText("state"));
     }
 
-    /** Returns the marks of all nights. */
+    /** Simulates all nightly runs, and returns their concatenated outcome symbols. */
     private String play(Source source, boolean expires, String senders) throws IOException {
         scene.server.log.clear();
         scene.at(lastNight.minus(Duration.ofDays(NIGHTS)))
@@ -219,7 +223,7 @@ class CheckPatternsTest {
                 .collect(Collectors.joining());
     }
 
-    /** Returns those of failed, good and unfinished runs. */
+    /** Returns the numbers of failed, successful and unfinished runs. */
     private static List<Integer> counts() throws IOException {
         return scene.samples("quorumgate_job_runs_total").stream()
                 .map(line -> Integer.valueOf(line.replaceFirst(".* ", "")))

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the settings, the counts and the failures of one check do not affect another. */
+/** Verifies that the settings, run counts and failures of one check do not affect the job's other checks. */
 @Tag("slow")
 class ChecksTest {
     private JobScene scene;

@@ -13,7 +13,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: with {@code run_labels}, label values have no meaning. Without it, automatic grouping never changes. */
+/**
+ * Verifies that with {@code run_labels}, the format of label values does not affect job states, and that without
+ * {@code run_labels}, the results of automatic grouping never change.
+ */
 @Tag("slow")
 class GroupingContractTest {
     private static final List<IntFunction<String>> SPELLINGS = RandomHistory.SPELLINGS;
@@ -39,7 +42,10 @@ class GroupingContractTest {
                         .equals(states(seed, 3, /* setsRunLabels= */ false)));
     }
 
-    /** The file holds the output of {@link #summary} at revision 98b25ce8. Do not record it with a later one. */
+    /**
+     * Compares with a golden file that holds the output of {@link #summary} at revision 98b25ce8. Do not regenerate the
+     * file with a later revision.
+     */
     @Test
     void automaticGroupingGivesTheRecordedStatesAndAlerts() throws IOException {
         assertThat(IntStream.range(0, 128).mapToObj(GroupingContractTest::summary))

@@ -29,9 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: without any rule for it, a nightly job is failing at noon if, and only if, its night was bad.
+ * Goal: without a monitoring rule, a nightly job is failing at noon if and only if the previous night's run failed.
  *
- * <p>Method: after a good week, one attempt in five fails or dies. The real state machine gets the pings, and expires the groups.
+ * <p>Method: after a week of successes, one attempt in five fails or dies. The real state machine applies the pings and
+ * expires the groups.
  */
 @Tag("slow")
 class HostSimulationTest {
@@ -76,7 +77,7 @@ class HostSimulationTest {
                             Permissions.ALL,
                             Instant.ofEpochSecond(0, replica.view().position().timeNanos()))
                     .describe("etl");
-            // A name that looks like that of a lasting host needs two successors.
+            // If the name looks like a permanent host's, it takes two later runs to clear the failure.
             boolean isInDoubt = hosts == Hosts.NUMBERED && wasBad;
             if (isBad ? job.state() != Job.State.FAILING : job.state().rank() < Job.State.OK.rank() && !isInDoubt) {
                 (isBad ? falseOks : falseAlarms).add(night);
@@ -111,6 +112,7 @@ class HostSimulationTest {
                 .hasSize(1);
     }
 
+    /** Simulates one night's runs, and returns true if the job failed. */
     private boolean night(Hosts hosts, int night) {
         String job = "etl-" + (29_000_000 + 1440 * night);
         Supplier<String> suffix = () -> "-x" + (1000 + random.nextInt(9000));
@@ -132,6 +134,7 @@ class HostSimulationTest {
                 .contains(true);
     }
 
+    /** Sends the pings of one run, and returns true if the run failed or died. */
     private boolean fails(String host, int night) {
         int fate = night < GOOD_NIGHTS ? 2 : random.nextInt(10);
         ping(host, Command.Signal.START);
@@ -141,7 +144,7 @@ class HostSimulationTest {
         return fate < 2;
     }
 
-    /** Each shell has the process id 1. */
+    /** Sends a ping with run ID 1, as if every shell had process ID 1. */
     private void ping(String host, Command.Signal signal) {
         replica.pass(Duration.ofSeconds(30));
         replica.run(new Command.Ping(

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: the web UI and the API show what happened to a job, and where Quorumgate has guessed. */
+/**
+ * Verifies that the web UI and the API show a job's history, and point out where automatic grouping affected its state.
+ */
 @Tag("slow")
 class JobDisplayTest {
     private JobScene scene;

@@ -25,13 +25,13 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * Plays a seeded history of one nightly job, whose senders join, fail, retry, hang and stop. The label values are chosen
- * separately, so that the same history can be played under other names.
+ * Simulates a seeded random history of one nightly job, whose senders join, fail, retry, hang and stop. The label value
+ * formats are independent of the seed, so the same history can be replayed with different label values.
  */
 final class RandomHistory {
     static final String JOB = "etl";
 
-    /** Ways to turn a number into a label value. Automatic grouping recognizes all but the first. */
+    /** Functions that format a number as a label value. Automatic grouping recognizes every format except the first. */
     static final List<IntFunction<String>> SPELLINGS = List.of(
             number -> "name" + number + "z",
             number -> Integer.toString(5432 + number),
@@ -57,7 +57,7 @@ final class RandomHistory {
 
     RandomHistory(
             int seed, IntFunction<String> senderSpelling, IntFunction<String> runSpelling, boolean setsRunLabels) {
-        this.random = new Random(seed * 0x9E3779B97F4A7C15L); // similar seeds begin with similar numbers
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L); // similar seeds yield similar first numbers
         this.senderSpelling = senderSpelling;
         this.runSpelling = runSpelling;
         this.senderLabel = oneOf(SENDER_LABELS);
@@ -80,7 +80,7 @@ final class RandomHistory {
         replica.run(TestRules.set("rules: [{" + String.join(", ", rule) + "}]"));
     }
 
-    /** Passes a judge to the observer on the day after each night. */
+    /** Simulates the nightly runs, and passes a job evaluator to the observer on the day after each night. */
     void play(int nights, Consumer<JobEvaluator> observer) {
         int senders = 1 + random.nextInt(4);
         int[] joins = random.ints(senders, -nights, nights / 2).toArray();
@@ -107,7 +107,7 @@ final class RandomHistory {
                 end(key, /* succeeds= */ false);
                 end(key(sender, run + 1), /* succeeds= */ true);
             }
-            case 2 -> {} // it hangs
+            case 2 -> {} // the run hangs
             default -> end(key, /* succeeds= */ true);
         }
     }

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a glance, a sample, the pruning of gone groups and an upgrade lose no state. */
+/**
+ * Verifies that job states are unaffected by the evaluation fast path, group sampling, group tombstone pruning and a
+ * log format upgrade.
+ */
 class ShortcutsTest {
     private final TestReplica replica = new TestReplica();
 

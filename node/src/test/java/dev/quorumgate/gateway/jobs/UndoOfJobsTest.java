@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: an undo of a job also restores its runs and the settings of its pings. */
+/** Verifies that restoring a deleted job from the trash also restores its runs and ping settings. */
 class UndoOfJobsTest {
     private static final String NIGHTLY = "/ping/job/backup/instance/db/0?expected_every=1h&grace=1m";
 

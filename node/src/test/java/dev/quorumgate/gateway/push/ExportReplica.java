@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A {@link PushService} in front of a {@link TestReplica}. Commands and outcomes pass through their encodings, as in a cluster. */
+/**
+ * A test fixture that sends OTLP exports through a {@link PushService} to a {@link TestReplica}. Commands and outcomes
+ * are encoded and decoded, as in a cluster.
+ */
 public final class ExportReplica implements StateReader {
     public final TestReplica replica = new TestReplica();
     private final PushService service;
@@ -73,7 +76,7 @@ public final class ExportReplica implements StateReader {
                 .join();
     }
 
-    /** Returns the value of the first series of a metric; an empty one if there is none. */
+    /** Returns the value of the metric's first series, or an empty message if the job has no such series. */
     public dev.quorumgate.proto.client.Metric total(String job, String name) {
         try {
             MetricCursor series = latest().family(GroupingKey.ofJob(job), name)

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a refused push is replicated, and a flood of them fills neither the log nor the store. */
+/**
+ * Verifies that refused pushes are recorded in the replicated state, and that a flood of them fills neither the Raft
+ * log nor the store.
+ */
 class RefusalRecorderTest {
     private JobScene scene;
     private TestServer server;

@@ -8,7 +8,10 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Goal: requests wait for their turn, up to a limit, and each gets a response even if its work fails. */
+/**
+ * Verifies that a bounded number of requests wait for a permit, and that every request completes even if its task
+ * fails.
+ */
 class ConcurrencyLimitTest {
     private final ConcurrencyLimit turns = new ConcurrencyLimit(1, 1, "pages");
     private final Deque<Runnable> pool = new ArrayDeque<>();

@@ -33,7 +33,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: groups expire after their time in a working cluster, and for no other reason. Method: the real expirer with simulated clocks. */
+/**
+ * Goal: a group expires only after its TTL has elapsed while the cluster was operational.
+ *
+ * <p>Method: the real expirer runs with simulated clocks.
+ */
 class ExpiryTest {
     private static final GroupingKey POD = TestPushes.key("pods", "instance", "p1");
     private static final GroupingKey BACKUP = TestPushes.key("backup", "instance", "db");

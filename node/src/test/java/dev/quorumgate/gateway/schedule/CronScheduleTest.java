@@ -10,7 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a punctual job is not overdue with any scheduler. Method: times in Berlin, whose clocks change on 28 March and 31 October 2027. */
+/**
+ * Goal: a job that runs on time is not overdue, however its scheduler handles daylight saving time (DST).
+ *
+ * <p>Method: the tests use Berlin time, with DST transitions on 28 March and 31 October 2027.
+ */
 class CronScheduleTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: an expression means the same as in a crontab. Method: the next times after noon on Friday, 1 January 2027. */
+/**
+ * Goal: a cron expression means the same as in a crontab.
+ *
+ * <p>Method: the tests check the next run times after noon on Friday, 1 January 2027.
+ */
 class CronTest {
     private static final LocalDateTime FRIDAY_NOON = LocalDateTime.parse("2027-01-01T12:00");
 

@@ -19,14 +19,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: schedules agree with an independent library. Method: Debian's croniter finds local times over ten years, and Python's zoneinfo turns
- * them into instants. The script says where the library is not followed.
+ * Goal: cron schedules agree with an independent library.
+ *
+ * <p>Method: Debian's croniter computes local run times over ten years, and Python's zoneinfo converts them to
+ * instants. Comments in the script mark the intended deviations from croniter.
  */
 @Tag("long")
 class CroniterTest {
     private static final Path FETCH = Path.of("../cluster-tests/src/test/clients/fetch");
 
-    /** Past years, because Java and Python may have different forecasts for a zone. */
+    /**
+     * The start of the compared period, which is in the past because Java and Python may disagree about future time
+     * zone rules.
+     */
     private static final int FIRST_YEAR = 2012;
 
     private static final int YEARS = 10;
@@ -144,7 +149,10 @@ class CroniterTest {
         return times;
     }
 
-    /** The library is slow, so an expression has few times in a day. Half of them are in the hours in which clocks change. */
+    /**
+     * Returns a random cron expression with few runs per day, because croniter is slow. Half of the expressions fall in
+     * the hours of DST transitions.
+     */
     private static String expression(Random random) {
         return String.join(
                 " ",

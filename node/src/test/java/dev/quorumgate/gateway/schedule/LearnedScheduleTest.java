@@ -18,14 +18,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a missed run is noticed soon, and a usual pause is not. Method: months of pushes, judged before each next one. */
+/**
+ * Goal: a learned schedule detects a missed run quickly, but tolerates recurring gaps such as weekends.
+ *
+ * <p>Method: the tests simulate months of pushes, and evaluate the schedule before each push.
+ */
 class LearnedScheduleTest {
     private static final long MINUTE = 60;
     private static final long HOUR = 3600;
     private static final long DAY = 86_400;
     private static final LocalDate MONDAY = LocalDate.of(2026, 3, 2);
 
-    /** The months include the changes to and from summer time. */
+    /** The simulated period includes transitions to and from daylight saving time. */
     @ParameterizedTest(name = "{0} at {1}:00")
     @CsvSource({"UTC, 2", "Europe/Berlin, 23", "America/Los_Angeles, 22", "Asia/Tokyo, 1", "Australia/Sydney, 4"})
     void aJobThatPausesAtWeekendsIsNeverOverdue(ZoneId zone, int hour) {
@@ -35,7 +39,10 @@ class LearnedScheduleTest {
         }
     }
 
-    /** The tolerance is three hours. A change of the clocks adds one, and the random delay a part of another. */
+    /**
+     * Expects detection within five hours: the tolerance is three hours, a DST transition adds one hour, and jitter
+     * adds less than an hour.
+     */
     @Test
     void aMissedNightIsNoticedInTheMorningOnEachWeekday() {
         List<Long> pushes = weekdays(ZoneOffset.UTC, 2, 70);
@@ -149,7 +156,7 @@ class LearnedScheduleTest {
         assertThat(history(pushes).pauses()).hasSizeLessThan(500);
     }
 
-    /** Returns the pushes that found the job overdue. */
+    /** Returns the times of the pushes that arrived when the job was already overdue. */
     private static List<Long> falseAlarms(List<Long> pushes) {
         List<Long> late = new ArrayList<>();
         PushHistory history = PushHistory.of(pushes.get(0));
@@ -180,7 +187,7 @@ class LearnedScheduleTest {
         return history;
     }
 
-    /** Each push is up to ten minutes late. */
+    /** Returns one push time per weekday, each up to ten minutes after the given hour. */
     private static List<Long> weekdays(ZoneId zone, int hour, int days) {
         Random random = new Random(hour);
         return MONDAY.datesUntil(MONDAY.plusDays(days))

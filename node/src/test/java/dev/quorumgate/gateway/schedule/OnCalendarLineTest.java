@@ -14,7 +14,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a line means the same as in a systemd timer. Method: {@code systemd-analyze calendar} lists the next times. */
+/**
+ * Goal: an {@code OnCalendar} expression means the same as in a systemd timer.
+ *
+ * <p>Method: the next run times are compared with the output of {@code systemd-analyze calendar}.
+ */
 @Tag("slow")
 class OnCalendarLineTest {
     private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");

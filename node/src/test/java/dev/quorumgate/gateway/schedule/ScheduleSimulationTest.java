@@ -16,31 +16,36 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a learned schedule raises no false alarm, and notices a stopped job soon. Method: punctual jobs push for two
- * years, or six if they are quarterly. They begin at random times of the year, in up to six time zones, and each push
- * has a random delay. The random numbers are seeded, so the figures do not depend on the hardware.
+ * Goal: a learned schedule raises no false alarm, and detects a stopped job quickly.
  *
- * <p>A job is judged before each push, and an overdue job is a false alarm. After the learning phase of 22 days and at
- * least 13 runs, there must be none. Each {@link Kind} has its limits for that phase and for the time to an alarm.
+ * <p>Method: punctual jobs push for two years, or six if they are quarterly. They start at random times of the year, in
+ * up to six time zones, and each push has a random delay. The random numbers are seeded, so the results do not depend
+ * on the hardware.
  *
- * <p>The long test prints a table. "While learning" is the most false alarms of one job, and "later" is the sum over
- * all jobs. "Noticed after" is the median time from a missed run to the alarm, and the next column its 99th percentile.
- * "Irregular" is the share of runs before which the page of the job suggests a rule.
+ * <p>A job is evaluated before each push, and being overdue counts as a false alarm. No false alarm is allowed after
+ * the learning phase of 22 days and at least 13 runs. Each {@link Kind} limits the false alarms in that phase, and the
+ * detection delay.
+ *
+ * <p>The long test prints a table. "While learning" is the maximum number of false alarms per job, and "later" is the
+ * sum over all jobs. "Noticed after" is the median time from a missed run to the alarm, and the next column is the 99th
+ * percentile. "Irregular" is the percentage of runs before which the job page suggests a rule.
  */
 class ScheduleSimulationTest {
     private static final int MINUTE = 60;
     private static final int HOUR = 3600;
     private static final int DAY = 86_400;
 
-    /** The number of simulated jobs of a kind that runs at most twice a month. */
+    /** The number of jobs to simulate for a schedule that runs at most twice a month. */
     private static final int RARE = 48;
 
     private static final List<String> ZONES = List.of(
             "Europe/Berlin", "America/New_York", "Australia/Sydney", "UTC", "America/Los_Angeles", "Asia/Kolkata");
 
     /**
-     * @param jobs how many are simulated, each with another zone and first day
-     * @param earlyAlarms the most that one job may raise in its learning phase
+     * A schedule to simulate, with the limits that its results must meet.
+     *
+     * @param jobs the number of jobs to simulate, with varying time zones and start dates
+     * @param earlyAlarms the maximum number of false alarms per job in the learning phase
      * @param notice the limit for the median time from a missed run to the alarm, in seconds
      */
     private record Kind(String name, SimulatedJob job, int jobs, int earlyAlarms, int notice) {}
@@ -162,7 +167,7 @@ class ScheduleSimulationTest {
                     0,
                     5 * HOUR));
 
-    /** Frequent jobs get six weeks, which include the change of the clocks in spring. */
+    /** Simulates frequent jobs for only six weeks, which include the spring DST transition. */
     @Test
     void punctualJobsRaiseNoFalseAlarm() {
         ZonedDateTime from = LocalDate.of(2027, 3, 1).atStartOfDay(ZoneId.of(ZONES.get(0)));

@@ -15,29 +15,33 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
- * A punctual job, and how a learned schedule judges it. Times are Unix seconds.
+ * Simulates a job that never misses a run, and evaluates its pushes against the learned schedule. Times are Unix
+ * seconds.
  *
- * @param delay each push is up to this many seconds late
- * @param pushes of each host in one run, a minute apart
+ * @param delay the maximum random delay of a push, in seconds
+ * @param pushes the number of pushes per host and run, sent a minute apart
  */
 record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
     private static final long DAY = 86_400;
 
-    /** Returns the times at which runs start. */
+    /** Generates the start times of a job's runs. */
     interface Scheduler {
         LongStream starts(ZonedDateTime from, ZonedDateTime to, Random random);
     }
 
     private record Push(long time, int run, int host) {}
 
-    /** The results of any number of simulated jobs. */
+    /** False alarm and detection statistics, accumulated over any number of simulated jobs. */
     static final class Tally {
         final List<String> lateAlarms = new ArrayList<>();
 
-        /** For each run after the learning phase: how long after it the job would have been overdue, had it stopped before. */
+        /**
+         * For each run after the learning phase, the seconds until the job would have become overdue if the run had
+         * been missed.
+         */
         final LongStream.Builder notices = LongStream.builder();
 
-        /** The most false alarms of one job in its learning phase. */
+        /** The maximum number of false alarms that any job raised in its learning phase. */
         int mostEarlyAlarms;
 
         long irregular;
@@ -53,7 +57,10 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
                 .flatMapToLong(line -> cron(line, any -> true).starts(from, to, random));
     }
 
-    /** As in Debian's cron, a fixed time runs once on the day of a clock change, and a line with a star follows the clock. */
+    /**
+     * Returns a scheduler that handles DST transitions like Debian's cron: a fixed time runs once, and an expression
+     * with a wildcard minute or hour follows the wall clock.
+     */
     static Scheduler cron(String line, Predicate<LocalDate> onDay) {
         Cron cron = Cron.parse(line);
         boolean followsClock = line.matches("(\\S+ )?\\*.*");
@@ -75,7 +82,10 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
         };
     }
 
-    /** systemd's OnUnitInactiveSec: a pause begins when the run ends, and AccuracySec adds up to a minute. */
+    /**
+     * Returns a scheduler like systemd's {@code OnUnitInactiveSec}: the interval starts when the previous run ends, and
+     * {@code AccuracySec} adds up to a minute.
+     */
     static Scheduler afterInactive(int pause, int shortestRun, int longestRun) {
         return (from, to, random) -> LongStream.iterate(
                 from.toEpochSecond(),
@@ -83,14 +93,20 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
                 time -> time + pause + random.nextInt(60) + random.nextInt(shortestRun, longestRun));
     }
 
-    /** A CI service in UTC: most runs wait some minutes for a runner, and one in twenty waits up to the longest time. */
+    /**
+     * Returns a scheduler like a CI service in UTC: most runs wait a few minutes for a runner, and one in twenty waits
+     * up to {@code longestWait} seconds.
+     */
     static Scheduler queued(String line, int longestWait) {
         return (from, to, random) -> cron(line)
                 .starts(from.withZoneSameInstant(ZoneId.of("UTC")), to, random)
                 .map(time -> time + random.nextInt(120, random.nextInt(20) == 0 ? longestWait : longestWait / 4));
     }
 
-    /** Judges the job before each of its pushes. The learning phase lasts 22 days, and at least 13 runs. */
+    /**
+     * Simulates the job, and evaluates its learned schedule before each push. The learning phase lasts 22 days, and at
+     * least 13 runs.
+     */
     void run(ZonedDateTime from, ZonedDateTime to, Random random, Tally tally) {
         List<Push> all = pushes(from, to, random);
         Push previous = all.get(0);
@@ -99,7 +115,7 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
         int earlyAlarms = 0;
         for (Push push : all.subList(1, all.size())) {
             boolean isLearning = push.run < 13 || push.time < history.first() + 22 * DAY;
-            // No schedule allows less than its tolerance, and this saves much time.
+            // A gap within the minimum tolerance is never overdue. Skipping its evaluation saves much time.
             boolean isSafe = push.run == previous.run && push.time - previous.time <= DueTime.tolerance(0);
             Optional<LearnedSchedule> schedule = isSafe ? Optional.empty() : LearnedSchedule.of(history);
             long overdue = schedule.isEmpty()

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scrapes in which escaping makes different names equal: no name or series occurs twice. */
+/** Verifies that a scrape contains no duplicate name or series when escaping makes different names collide. */
 class EscapedScrapeTest {
     private static final String UNDERSCORES = TestGateway.TEXT;
     private static final String UTF8 = TestGateway.TEXT + ";escaping=allow-utf-8";
@@ -138,7 +138,7 @@ class EscapedScrapeTest {
         return scrape.hiddenFamilies();
     }
 
-    /** Without the times of groups. */
+    /** Returns the lines of a scrape, without the push time metrics. */
     private static List<String> lines(TestGateway gateway, String accept) throws IOException {
         return gateway.text(accept)
                 .lines()

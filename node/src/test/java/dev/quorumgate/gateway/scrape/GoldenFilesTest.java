@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: the output for each type, format and escaping does not change.
+ * Goal: the scrape output for each metric type, format and escaping scheme does not change.
  *
- * <p>Method: the test pushes {@code golden/pushed.textproto} and compares the scrapes with the files beside it. After an
- * intended change, {@code -Dgolden.write=true} writes them again, so that the difference can be reviewed.
+ * <p>Method: the test pushes {@code golden/pushed.textproto}, and compares the scrapes with the other files in that
+ * directory. After an intended change, regenerate the files with {@code -Dgolden.write=true} and review the diff.
  */
 class GoldenFilesTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/dev/quorumgate/gateway/scrape/golden");

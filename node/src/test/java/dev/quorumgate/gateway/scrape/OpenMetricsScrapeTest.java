@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a scrape uses OpenMetrics, and when it must be text. */
+/** Verifies when a scrape uses OpenMetrics, and when it falls back to the text format. */
 class OpenMetricsScrapeTest {
     private static final String PROMETHEUS_3 = TestGateway.OPENMETRICS + ";escaping=allow-utf-8,*/*;q=0.1";
 

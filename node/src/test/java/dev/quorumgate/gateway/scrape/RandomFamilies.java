@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Families of all types with all that a client may say, made from a seed. */
+/** Generates seeded random metric families of every type, including the optional fields that a client may send. */
 final class RandomFamilies {
     private static final List<String> VALUES = List.of("", "a", "\\", "\"\n", "é😀", "{x=\"1\"}", "\r\t\0");
     private static final List<String> NAMES = List.of("a", "b_c", "Z9", "_x", "a.b", "é", "x:y", "1", "q\"\\\n");
@@ -32,7 +32,7 @@ final class RandomFamilies {
         random = new Random(seed);
     }
 
-    /** A few families with different names, in the order of their names. */
+    /** Returns one family per metric type, with distinct names, sorted by name. */
     List<MetricFamily> next() {
         List<MetricFamily> families = new ArrayList<>();
         for (MetricType type : MetricType.values()) {

@@ -20,9 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: a scrape that is pushed again in its format gives the same scrape.
+ * Goal: pushing a scrape's output back in the same format produces an identical scrape.
  *
- * <p>Method: random families of all types are pushed in protobuf. The times of groups are pushed too, and dropped.
+ * <p>Method: random families of all types are first pushed as protobuf. The second push includes the push time metrics,
+ * which the gateway drops.
  */
 class RoundTripTest {
     private static final String UTF8 = ";escaping=allow-utf-8";
@@ -67,7 +68,7 @@ class RoundTripTest {
         Scrape scrape = first.answer(TestGateway.OPENMETRICS + UTF8);
         byte[] scraped = TestGateway.scrape(scrape);
 
-        // This is text again if OpenMetrics cannot express the data.
+        // The scrape falls back to text if OpenMetrics cannot represent the data.
         TestGateway second = gateway(scrape.format().contentType(), scraped);
 
         assertThat(second.scrape(TestGateway.OPENMETRICS + UTF8)).isEqualTo(scraped);
@@ -76,7 +77,10 @@ class RoundTripTest {
                         .containsExactlyInAnyOrderElementsOf(samples(first.scrape(TestGateway.TEXT + UTF8))));
     }
 
-    /** A pushed family as it must come back. */
+    /**
+     * Returns a pushed family as a scrape must expose it: with job and instance labels, and with sorted labels and
+     * series.
+     */
     static MetricFamily labelled(MetricFamily family, String job) {
         MetricFamily.Builder labelled = family.toBuilder().clearMetric();
         List<Metric> metrics = new ArrayList<>();

@@ -31,7 +31,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the cache saves work within its budget, and never changes an answer. Method: answers are compared with those without a cache. */
+/**
+ * Goal: the scrape cache avoids repeated rendering, stays within its memory budget, and never changes a response.
+ *
+ * <p>Method: cached responses are compared with uncached responses.
+ */
 class ScrapeCacheTest {
     private static final long PLENTY = 1L << 30;
     private static final ExpositionFormat TEXT = ExpositionFormat.negotiate(TestGateway.TEXT);
@@ -124,7 +128,7 @@ class ScrapeCacheTest {
         assertThat(pieces(after, "push_failure_time_seconds")).isEqualTo(failures);
     }
 
-    /** A group with many families stores them in another way. */
+    /** Covers small and large groups, because a group with many families uses a different internal representation. */
     @ParameterizedTest(name = "{0} other families")
     @ValueSource(ints = {0, 100})
     void scrapesOfTwoViewsEachShowTheirOwnValues(int others) throws IOException {
@@ -175,7 +179,10 @@ class ScrapeCacheTest {
         assertThat(cache.bytes()).isEqualTo(usual);
     }
 
-    /** Returns the first piece of each block after a scrape. Pieces of gzip are equal only to themselves. */
+    /**
+     * Scrapes the state view, and returns the first cached gzip chunk of each block in the family. The chunks compare
+     * by identity, so equal chunks were reused.
+     */
     private List<EncodedChunk> pieces(StateView view, String name) throws IOException {
         scrape(view, TEXT, Compression.GZIP);
         FamilyIndexEntry family = Objects.requireNonNull(view.byName().get(name));

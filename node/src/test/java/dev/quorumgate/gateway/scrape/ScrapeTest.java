@@ -256,7 +256,7 @@ class ScrapeTest {
                 assertThat(unzstd(written(new Scrape(groups, own, format, cache), Compression.ZSTD)))
                         .isEqualTo(written(new Scrape(groups, own, format, cache), Compression.IDENTITY));
             }
-            // Gauges have the same lines in both.
+            // Gauge samples are identical in OpenMetrics and text.
             assertThat(linesWithout(
                             "#", utf8(written(new Scrape(groups, own, OPENMETRICS, cache), Compression.IDENTITY))))
                     .isEqualTo(linesWithout("#", utf8(plain)));

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A gateway without network and disk: bodies in, expositions out. */
+/** An in-memory gateway for tests that accepts push bodies and renders scrapes, without network or disk. */
 final class TestGateway {
     static final String DELIMITED =
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited";
@@ -28,7 +28,7 @@ final class TestGateway {
     private final ScrapeCache cache = new ScrapeCache(Long.MAX_VALUE);
     private StateView groups = StateView.EMPTY;
 
-    /** PUT with UTF-8 names; fails the test unless it is accepted. */
+    /** Replaces the group as a PUT does, allowing UTF-8 names. Fails the test if the push is rejected. */
     TestGateway push(GroupingKey key, String contentType, byte[] body) throws IOException {
         try {
             PushBody read = PushBody.of(body);
@@ -40,12 +40,12 @@ final class TestGateway {
         }
     }
 
-    /** PUT of text. */
+    /** Replaces the job's group with metrics in the text format. */
     TestGateway push(String job, String text) throws IOException {
         return push(TestPushes.key(job), TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** All that a scraper gets. */
+    /** Returns the uncompressed scrape body for the given {@code Accept} header. */
     byte[] scrape(String accept) throws IOException {
         return scrape(answer(accept));
     }
@@ -54,7 +54,7 @@ final class TestGateway {
         return text(answer(accept));
     }
 
-    /** An answer, the node's own families merged in. */
+    /** Creates a scrape of the pushed metrics, merged with the given node metrics. */
     Scrape answer(String accept, MetricFamily... own) {
         return new Scrape(groups, List.of(own), ExpositionFormat.negotiate(accept), cache);
     }

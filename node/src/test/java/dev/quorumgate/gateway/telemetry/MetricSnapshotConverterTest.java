@@ -109,7 +109,7 @@ class MetricSnapshotConverterTest {
         return lines;
     }
 
-    /** They are kept as the repeated field of a family, in wire format. */
+    /** Decodes the family's metrics, which are stored as a repeated protobuf field in wire format. */
     private static List<Metric> metrics(MetricFamily family) throws IOException {
         return dev.quorumgate.proto.client.MetricFamily.parseFrom(CodedInputStream.newInstance(family.metrics()))
                 .getMetricList();

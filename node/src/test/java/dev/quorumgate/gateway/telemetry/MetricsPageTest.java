@@ -35,8 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: {@code docs/metrics.md} lists the metrics as they are. Method: its table is generated from a node that has data for each metric, and
- * compared. After a change of a metric, copy {@code node/target/metrics.md} there.
+ * Goal: {@code docs/metrics.md} matches the metrics that a node exposes.
+ *
+ * <p>Method: the page's table is compared with a table generated from a node that has data for every metric. After
+ * changing a metric, copy {@code node/target/metrics.md} to {@code docs}.
  */
 class MetricsPageTest {
     private static final Path PAGE = Path.of("../docs/metrics.md");
@@ -59,7 +61,7 @@ class MetricsPageTest {
         assertThat(page).as("copy node/target/metrics.md to docs/").isEqualTo(generated.toString());
     }
 
-    /** A metric without data is in no scrape, so the table would miss it unnoticed. */
+    /** Guards against gaps in the generated table, which would silently omit a metric that has no data. */
     @Test
     void eachMetricInTheCodeHasDataHere(@TempDir Path storage) throws IOException {
         List<String> shown = families(storage).stream().map(MetricFamily::name).toList();
@@ -122,7 +124,7 @@ class MetricsPageTest {
         metrics.showScheduledBackups(Optional::empty);
     }
 
-    /** Shows both the metrics of a leader and those of a node without one. */
+    /** Registers the metrics of both a leader and a leaderless node. */
     private static void showCluster(NodeMetrics metrics) {
         ReplicationStatistics statistics = new ReplicationStatistics(
                 1,

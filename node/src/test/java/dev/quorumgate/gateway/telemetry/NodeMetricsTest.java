@@ -151,7 +151,7 @@ class NodeMetricsTest {
                 .toList();
     }
 
-    /** The values of a counter or a gauge, by the values of their labels. */
+    /** Returns the values of a counter or gauge, keyed by each series' concatenated label values. */
     private Map<String, Double> values(String name) throws IOException {
         return series(metrics, name).stream()
                 .collect(Collectors.toMap(

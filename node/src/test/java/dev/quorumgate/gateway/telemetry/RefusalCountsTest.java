@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Goal: the jobs that are refused most are known, however many jobs there are. */
+/** Verifies that the jobs with the most refused pushes are tracked, however many jobs there are. */
 class RefusalCountsTest {
     private static final int JOBS_MAX = 1000;
 

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the list of refused pushes is bounded, and a flood hides as little as possible. */
+/**
+ * Verifies that the list of refused pushes is bounded, and that a flood evicts as few unrelated entries as possible.
+ */
 class RefusalLogTest {
     private final RefusalLog log = new RefusalLog();
 
