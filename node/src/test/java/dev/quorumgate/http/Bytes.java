@@ -13,7 +13,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.xerial.snappy.SnappyFramedOutputStream;
 
-/** Bodies, encoded and decoded by others' code. */
+/** Encodes and decodes HTTP bodies for tests, using libraries that are independent of the code under test. */
 public final class Bytes {
     public static final String PROTOBUF =
             "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
@@ -36,7 +36,7 @@ public final class Bytes {
         return new GZIPInputStream(new ByteArrayInputStream(data)).readAllBytes();
     }
 
-    /** The body of an answer as it was before it was compressed. */
+    /** Returns the response body, decompressed according to its {@code Content-Encoding}. */
     public static byte[] decoded(Reply reply) throws IOException {
         return switch (reply.header("Content-Encoding")) {
             case "" -> reply.body();

@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The programs {@code curl} and {@code openssl} as clients of a {@link TestServer} with TLS. */
+/** Runs {@code curl} and {@code openssl} as TLS clients of a {@link TestServer}. */
 public final class Curl {
-    /** What it wrote: the body, then status and version of HTTP, if there was an answer. */
+    /**
+     * The exit code and output of a client process. If curl received a response, the output is the body, followed by
+     * the status code and the HTTP version.
+     */
     public record Result(int exitCode, String output) {}
 
     private Curl() {}
@@ -18,7 +21,7 @@ public final class Curl {
         return ask(server, path, options);
     }
 
-    /** Trusts the authority of the tests, and no other. */
+    /** Sends a request with curl, trusting only the test CA. */
     public static Result ask(TestServer server, String path, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 "curl",
@@ -32,17 +35,20 @@ public final class Curl {
         return run(command);
     }
 
-    /** Whether a handshake works with these options of {@code openssl s_client}. */
+    /** Returns true if a TLS handshake succeeds with the given {@code openssl s_client} options. */
     public static boolean handshake(TestServer server, String options) {
         return client(server, options).exitCode() == 0;
     }
 
-    /** The output of {@code openssl s_client} for a handshake with these options. */
+    /** Returns the output of {@code openssl s_client} for a handshake with the given options. */
     public static String handshakeOutput(TestServer server, String options) {
         return client(server, options).output();
     }
 
-    /** The subject of the server's certificate, from the output of {@code openssl}. */
+    /**
+     * Returns the {@code openssl} handshake output, with the server certificate's subject normalized to the form
+     * {@code CN=name}.
+     */
     public static String certificate(TestServer server) {
         return client(server, "").output().replace(" = ", "=");
     }

@@ -28,10 +28,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: what a client of the Pushgateway sees, it sees here. Method: the requests in {@code examples.txt}, asked over
- * real HTTP; after each row the whole scrape is what the row says.
+ * Goal: clients observe the same behavior as with the Pushgateway.
  *
- * <p>The query API, the wipe, {@code /-/quit}, the web configuration and UTF-8 names have tests of their own.
+ * <p>Method: the requests in {@code examples.txt} are sent over real HTTP. After each example, the complete scrape must
+ * match the expected lines.
+ *
+ * <p>The query API, the wipe endpoint, {@code /-/quit}, the web configuration and UTF-8 names have separate tests.
  */
 class ExamplesTest {
     private static final Pattern ROW = Pattern.compile("(\\d+)( \\[(\\w+)])?  (.*)");
@@ -46,7 +48,10 @@ class ExamplesTest {
     private static TestServer checked;
     private static TestServer unchecked;
 
-    /** One paragraph of the table. */
+    /**
+     * One example from {@code examples.txt}: requests with their expected responses, and the expected scrape
+     * afterwards.
+     */
     record Row(int number, String mark, String title, List<String> requests, List<String> effect) {
         @Override
         public String toString() {
@@ -136,7 +141,7 @@ class ExamplesTest {
         }
     }
 
-    /** The cells of a table row. */
+    /** Splits part of a request line into its pipe-separated columns. */
     private static List<String> columns(String text) {
         return text == null
                 ? List.of()
@@ -157,7 +162,10 @@ class ExamplesTest {
         return Bytes.utf8(text);
     }
 
-    /** A pattern for the body of an answer; that of an error ends in a line feed, and may have lines that explain it. */
+    /**
+     * Builds the pattern for an expected response body. An error body ends with a newline, and may have additional
+     * explanatory lines.
+     */
     private static Pattern text(String column, int status) {
         String whole = column.replaceFirst("^P", INCONSISTENT)
                 .replaceFirst("^T(\\d+)", UNPARSABLE + "$1: ")
@@ -166,7 +174,7 @@ class ExamplesTest {
         return Pattern.compile(pattern + (status >= 400 ? "(\n.*)?\n" : ""), Pattern.DOTALL);
     }
 
-    /** The scrape as the table shows it, with shortened times. */
+    /** Converts a scrape to the notation of {@code examples.txt}, which replaces push times with command numbers. */
     private static List<String> effect(String scrape) {
         List<String> lines = new ArrayList<>();
         Map<String, Map<String, String>> times = new LinkedHashMap<>();

@@ -26,9 +26,9 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/** One connection of HTTP/2, whose streams a test begins, ends and breaks off as it likes. */
+/** A test client with a single HTTP/2 connection, whose streams a test can open, finish and reset individually. */
 public final class Http2Client implements AutoCloseable {
-    /** Nothing here takes so long; it only ends tests that wait for what does not come. */
+    /** A generous timeout that only keeps a failing test from hanging. */
     private static final int TIMEOUT_SECONDS = 60;
 
     private static final int ROOM = 1 << 16;
@@ -39,7 +39,7 @@ public final class Http2Client implements AutoCloseable {
     private final Session session;
     private final CompletableFuture<String> goAway = new CompletableFuture<>();
 
-    /** A request and what becomes of it. */
+    /** An HTTP/2 request stream, which records the response status and any reset by the server. */
     public static final class Exchanged implements Stream.Listener {
         private final CompletableFuture<Integer> status = new CompletableFuture<>();
         private final CompletableFuture<Integer> reset = new CompletableFuture<>();
@@ -64,7 +64,7 @@ public final class Http2Client implements AutoCloseable {
             callback.succeeded();
         }
 
-        /** Sends a part of the body. */
+        /** Sends a chunk of the request body as a DATA frame. */
         public void send(String data, boolean isLast) {
             Stream open = stream.join();
             open.data(
@@ -72,7 +72,7 @@ public final class Http2Client implements AutoCloseable {
                     Callback.NOOP);
         }
 
-        /** Says that the client does not want it any more. */
+        /** Cancels the request by resetting its stream. */
         public void cancel() throws Exception {
             Stream open = stream.join();
             wait(open.reset(new ResetFrame(open.getId(), ErrorCode.CANCEL_STREAM_ERROR.code)));
@@ -82,7 +82,7 @@ public final class Http2Client implements AutoCloseable {
             return wait(status);
         }
 
-        /** Waits until the server breaks it off. */
+        /** Waits until the server resets the stream. */
         public void awaitReset() throws Exception {
             wait(reset);
         }
@@ -92,12 +92,16 @@ public final class Http2Client implements AutoCloseable {
         }
     }
 
-    /** Connects to a server with TLS, whatever certificate it has. */
+    /** Connects to the server over TLS, without verifying its certificate. */
     public Http2Client(TestServer server) throws Exception {
         this(server, ROOM);
     }
 
-    /** @param room bytes of each answer that are taken; more are not read */
+    /**
+     * Connects to the server over TLS, with a custom flow control window.
+     *
+     * @param room the stream receive window in bytes; the client accepts no more of each response
+     */
     public Http2Client(TestServer server, int room) throws Exception {
         ClientConnector connector = new ClientConnector();
         connector.setSslContextFactory(new SslContextFactory.Client(true));
@@ -114,7 +118,7 @@ public final class Http2Client implements AutoCloseable {
                 }));
     }
 
-    /** Begins a request; of its answer nothing but the status is read. */
+    /** Opens a stream and sends the request headers. Only the status of the response is read. */
     public Exchanged begin(String method, String path, boolean hasBody) throws Exception {
         MetaData.Request request = new MetaData.Request(
                 method, HttpURI.from("https://localhost:" + port + path), HttpVersion.HTTP_2, HttpFields.EMPTY);
@@ -136,12 +140,12 @@ public final class Http2Client implements AutoCloseable {
         Exchanged.wait(written);
     }
 
-    /** Waits until the server ends the connection, and returns its reason. */
+    /** Waits for the server's GOAWAY frame, and returns the reason in the frame. */
     public String awaitGoAway() throws Exception {
         return Exchanged.wait(goAway);
     }
 
-    /** Breaks the connection off. */
+    /** Aborts the connection without a graceful shutdown. */
     @Override
     public void close() {
         ((HTTP2Session) session).getEndPoint().close();

@@ -25,21 +25,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** A server whose past can be written: requests count as if they had been sent some time ago. */
+/**
+ * A test server for job monitoring tests. Requests can be backdated, so that a test can build a job's run history
+ * without waiting.
+ */
 public final class JobScene implements AutoCloseable {
     public final TestServer server;
     private final Instant now = Instant.now();
     private final List<Runnable> closers = new ArrayList<>();
     private int adminPort;
 
-    /** What a command has printed. */
+    /** The exit code, stdout and stderr of a CLI command. */
     public record Printed(int exitCode, String out, String err) {}
 
     public JobScene(TestServer.Setup setup) throws IOException {
         server = setup.start().live();
     }
 
-    /** Lets further requests happen this long ago, such as {@code 1H30M}. */
+    /** Backdates subsequent requests by the given duration, such as {@code 1H30M}. */
     public TestServer ago(String time) {
         return at(now.minus(Duration.parse("PT" + time)));
     }
@@ -49,7 +52,7 @@ public final class JobScene implements AutoCloseable {
         return server;
     }
 
-    /** Lets all groups expire whose rule has {@code expire_after: 1s}. */
+    /** Expires all groups whose rule has {@code expire_after: 1s}. */
     public void expire() {
         List<GroupingKey> keys = new ArrayList<>();
         server.log.latest().byKey().forEachEntry((key, group) -> keys.add(key));
@@ -61,7 +64,7 @@ public final class JobScene implements AutoCloseable {
         }
     }
 
-    /** Exports the gauge {@code ok} from a new process with these attributes. */
+    /** Exports the gauge {@code ok} over OTLP, as a new process with the given resource attributes. */
     public void export(String resource, Instant time, int ok) throws IOException {
         var gauge = TestExports.gauge("ok", ok);
         gauge.getGaugeBuilder()
@@ -87,7 +90,10 @@ public final class JobScene implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Returns a job as {@code job list --job NAME -o json} prints it; a missing node if there is none. */
+    /**
+     * Returns the job as printed by {@code job list --job NAME -o json}, or a missing JSON node if the job does not
+     * exist.
+     */
     public JsonNode cli(String job) throws IOException {
         Printed printed = command("job", "list", "--job=" + job, "-o", "json");
         if (printed.exitCode != 0) {
@@ -96,7 +102,7 @@ public final class JobScene implements AutoCloseable {
         return new ObjectMapper().readTree(printed.out).at("/jobs/0");
     }
 
-    /** Runs the command line in this process. The first command opens the admin port. */
+    /** Runs a CLI command in this process. The first call starts the admin service. */
     public Printed command(String... words) throws IOException {
         if (adminPort == 0) {
             RpcChannels channels = new RpcChannels(Optional.empty());
@@ -116,7 +122,7 @@ public final class JobScene implements AutoCloseable {
         return new Printed(Cli.run(line, new PrintWriter(out), new PrintWriter(err)), out.toString(), err.toString());
     }
 
-    /** Returns the name and the state of each job, with the cause and the reason if it is failing. */
+    /** Returns the name and state of each job, followed by the failure cause and reason if the job is failing. */
     public List<String> states() throws IOException {
         return elements(get("jobs").get("jobs"))
                 .map(job -> job.get("job").asText() + " " + job.get("state").asText()
@@ -127,7 +133,7 @@ public final class JobScene implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the runs of a job, such as {@code ok failed:60 missed}, where a number is a duration in seconds. */
+    /** Returns the job's run timeline, such as {@code ok failed:60 missed}, where a number is a duration in seconds. */
     public String strip(String job) throws IOException {
         return elements(job(job).get("runs"))
                 .map(run -> run.get("result").asText()
@@ -137,7 +143,7 @@ public final class JobScene implements AutoCloseable {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Returns the samples of a scrape whose names begin like this. */
+    /** Scrapes the server, and returns the lines that start with the prefix. */
     public List<String> samples(String prefix) throws IOException {
         return server.get("/metrics")
                 .text()

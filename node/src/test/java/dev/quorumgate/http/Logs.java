@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log lines written while it is open: those of all classes from WARN up, those that call for an operator, or those of
- * one class.
+ * Captures log events until closed: warnings and errors from all loggers, and optionally lower levels from one class.
  */
 public final class Logs implements AutoCloseable {
     private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
@@ -42,7 +41,7 @@ public final class Logs implements AutoCloseable {
         return open(Level.WARN, Logs.class);
     }
 
-    /** With what one class says from a level on. */
+    /** Starts capturing all warnings and errors, plus the given class's events at the given level or above. */
     public static Logs open(Level level, Class<?> of) {
         return new Logs((Logger) LoggerFactory.getLogger(of), level);
     }

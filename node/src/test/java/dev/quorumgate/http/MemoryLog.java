@@ -25,13 +25,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Takes the place of replication, in memory and under the control of a test. Commands and reads are answered immediately,
- * held until they are released, or failed. Each command is a separate log entry, one second after the previous one; the record of a refusal takes no time.
+ * An in-memory fake of the replicated log. A test controls whether commands and reads complete immediately, stay
+ * pending until released, or fail. By default, each command is a separate log entry one second after the previous
+ * entry; recording a refused push does not advance the time.
  */
 public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     static final String THREAD = "memory-log";
 
-    /** The time of the first command, Unix seconds. */
+    /** The time of the first command, in Unix seconds. */
     public static final long FIRST_SECONDS = 1_700_000_000;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, THREAD));
@@ -49,17 +50,20 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     private int format = LogFormat.NEWEST;
     private Optional<Supplier<Instant>> clock = Optional.empty();
 
-    /** Takes the times of further commands from a clock. */
+    /** Timestamps subsequent commands with the given clock. */
     public synchronized void useClock(Supplier<Instant> other) {
         clock = Optional.of(other);
     }
 
-    /** Applies further commands by the rules of this format, which must not be lower than before. */
+    /**
+     * Applies subsequent commands with the given log format, which must not be older than the format of earlier
+     * commands.
+     */
     public synchronized void useFormat(int other) {
         format = other;
     }
 
-    /** Forgets everything, also what a test has told it to do. */
+    /** Resets the state, the recorded commands, and all behavior that a test has configured. */
     public synchronized void clear() {
         groups = StateView.EMPTY;
         commands.clear();
@@ -75,18 +79,21 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
         clock = Optional.empty();
     }
 
-    /** Answers nothing from now on, neither commands nor reads. */
+    /** Keeps subsequent commands and reads pending until {@link #release} is called. */
     public synchronized void hold() {
         holding = true;
         holdingReads = true;
     }
 
-    /** Answers no commands from now on. */
+    /** Keeps subsequent commands pending until {@link #release} is called. Reads are unaffected. */
     public synchronized void holdCommands() {
         holding = true;
     }
 
-    /** Answers the held requests, in order and from the thread {@value #THREAD}, and all later ones immediately. */
+    /**
+     * Completes the pending commands and reads in order, on the thread {@value #THREAD}. Later requests complete
+     * immediately.
+     */
     public synchronized void release() {
         holding = false;
         holdingReads = false;
@@ -95,50 +102,52 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
         heldWanted.clear();
     }
 
-    /** How many commands and reads are held. */
+    /** Returns the number of pending commands and reads. */
     public synchronized int heldCount() {
         return held.size();
     }
 
-    /** How many of the commands that are held are not wanted any more. */
+    /** Returns the number of pending commands that their callers have abandoned. */
     public synchronized int unwantedCount() {
         return (int)
                 heldWanted.stream().filter(wanted -> !wanted.getAsBoolean()).count();
     }
 
-    /** Fails commands from now on. */
+    /** Makes subsequent commands fail with the given exception. */
     public synchronized void failAppends(RuntimeException failure) {
         appendFailure = Optional.of(failure);
     }
 
-    /** Gives all further commands this outcome, and does not apply them. */
+    /** Completes subsequent commands with the given outcome, without applying them. */
     public synchronized void answerWith(Outcome outcome) {
         fixedOutcome = Optional.of(outcome);
     }
 
-    /** Fails reads from now on. */
+    /** Makes subsequent linearizable reads fail with the given exception. */
     public synchronized void failReads(RuntimeException failure) {
         readFailure = Optional.of(failure);
     }
 
-    /** Answers reads again. */
     public synchronized void healReads() {
         readFailure = Optional.empty();
     }
 
-    /** All commands that came, failed ones too, except the records of refusals. */
+    /** Returns all submitted commands, including failed commands, but excluding records of refused pushes. */
     public synchronized List<Command> commands() {
         return commands.stream()
                 .filter(command -> !(command instanceof Command.NoteRefusal))
                 .toList();
     }
 
-    /** The number of refusals that were to be recorded. */
+    /** Returns the number of submitted commands that record a refused push. */
     public synchronized int refusalCount() {
         return commands.size() - commands().size();
     }
 
-    /** The keys of the pushes, failures and single deletions that came. */
+    /**
+     * Returns the grouping keys of the submitted commands, which must all be pushes, push failures or single-group
+     * deletions.
+     */
     public List<GroupingKey> keys() {
         return commands().stream().map(MemoryLog::keyOf).toList();
     }

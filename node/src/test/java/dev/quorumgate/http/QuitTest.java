@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code /-/quit}. Texts and headers were measured on Pushgateway 1.11.2. */
+/** Tests the {@code /-/quit} endpoint. The expected messages and headers were recorded from Pushgateway 1.11.2. */
 class QuitTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "POST"})
@@ -33,11 +33,14 @@ class QuitTest extends SharedServer {
             assertThat(reply.status()).isEqualTo(200);
             assertThat(reply.header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
             assertThat(reply.text()).isEqualTo("Requesting termination... Goodbye!");
-            await().untilAsserted(() -> assertThat(mortal.quits).hasValue(1)); // the answer may be there before
+            await().untilAsserted(() -> assertThat(mortal.quits).hasValue(1)); // the response may arrive first
         }
     }
 
-    /** {@code special} is the Pushgateway's hint, which has no headers of a plain error. */
+    /**
+     * The expected value {@code special} stands for the Pushgateway's "Only POST or PUT" response, which lacks the
+     * standard error headers.
+     */
     @ParameterizedTest(name = "prefix \"{0}\": {1} {2}")
     @CsvSource(
             delimiter = '|',

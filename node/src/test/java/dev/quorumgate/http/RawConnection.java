@@ -21,9 +21,12 @@ import java.util.Locale;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.condition.OS;
 
-/** A connection on which a test sends what it likes, byte for byte: paths and bodies that no client library lets through. */
+/**
+ * An HTTP/1.1 client connection that sends raw bytes, so that tests can use paths and bodies that client libraries
+ * reject.
+ */
 public final class RawConnection implements Closeable {
-    /** Nothing here takes so long; it only ends tests that wait for what does not come. */
+    /** A generous timeout that only keeps a failing test from hanging. */
     private static final int TIMEOUT_MILLIS = 60_000;
 
     private static final InetSocketAddress ANY_ADDRESS = new InetSocketAddress(0);
@@ -57,7 +60,7 @@ public final class RawConnection implements Closeable {
         return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 
-    /** With TLS, whatever certificate the server has. */
+    /** Opens a TLS connection without verifying the server's certificate. */
     public static RawConnection openTls(int port) throws Exception {
         SslContextFactory.Client tls = new SslContextFactory.Client(true);
         tls.start();
@@ -71,7 +74,7 @@ public final class RawConnection implements Closeable {
         return new RawConnection(ANY_ADDRESS, server, 0);
     }
 
-    /** From 127.0.0.N, one of the many addresses that this host has for itself. */
+    /** Opens a connection from the loopback address {@code 127.0.0.n}. */
     static RawConnection openFrom(int n, int port) throws IOException {
         assumeTrue(n == 1 || OS.LINUX.isCurrentOs(), "skipped: needs a second loopback address");
         return new RawConnection(new InetSocketAddress(loopback(n), 0), new InetSocketAddress(loopback(1), port), 0);
@@ -81,12 +84,12 @@ public final class RawConnection implements Closeable {
         return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) n});
     }
 
-    /** A connection that takes little at a time, so that the server has to wait until the test reads. */
+    /** Opens a connection with a small receive buffer, so that the server's writes block until the test reads. */
     public static RawConnection openNarrow(int port) throws IOException {
         return new RawConnection(ANY_ADDRESS, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 4096);
     }
 
-    /** The head of a request: request line, {@code Host}, and the header lines given. */
+    /** Formats a request head: the request line, a {@code Host} header, and the given header lines. */
     public static String head(String method, String target, String... headers) {
         StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: test\r\n");
         for (String header : headers) {
@@ -95,7 +98,7 @@ public final class RawConnection implements Closeable {
         return head.append("\r\n").toString();
     }
 
-    /** Sends text, each character as one byte. */
+    /** Sends a string as ISO-8859-1, one byte per character. */
     public RawConnection send(String text) throws IOException {
         return send(text.getBytes(StandardCharsets.ISO_8859_1));
     }
@@ -105,22 +108,22 @@ public final class RawConnection implements Closeable {
         return this;
     }
 
-    /** Says that nothing more will be sent; the other direction stays open. */
+    /** Half-closes the connection. Responses can still be read. */
     public void endSending() throws IOException {
         socket.shutdownOutput();
     }
 
-    /** Reads an answer to its end. */
+    /** Reads one complete response. */
     public Reply receive() throws IOException {
         return receive(true);
     }
 
-    /** Reads an answer to HEAD, which has no body whatever its headers say. */
+    /** Reads the response to a HEAD request, which has no body regardless of its headers. */
     Reply receiveHead() throws IOException {
         return receive(false);
     }
 
-    /** Whether an answer has begun to come. */
+    /** Returns true if response bytes can be read without blocking. */
     public boolean isAnswered() {
         try {
             return in.available() > 0;
@@ -129,14 +132,14 @@ public final class RawConnection implements Closeable {
         }
     }
 
-    /** Waits until an answer begins, and reads nothing of it. */
+    /** Waits for the first byte of a response, without consuming the byte. */
     public void awaitAnswer() throws IOException {
         in.mark(1);
         assertThat(in.read()).isNotNegative();
         in.reset();
     }
 
-    /** Whether the server ends the connection, without another byte; waits for it. */
+    /** Blocks until the server closes the connection or sends a byte, and returns true if the connection was closed. */
     public boolean isEnded() throws IOException {
         try {
             return in.read() < 0;
@@ -145,7 +148,7 @@ public final class RawConnection implements Closeable {
         }
     }
 
-    /** Breaks the connection off instead of closing it. */
+    /** Aborts the connection with a TCP reset. */
     public void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();

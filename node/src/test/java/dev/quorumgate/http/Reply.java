@@ -3,13 +3,13 @@ package dev.quorumgate.http;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** An answer, as it came over the wire. */
+/** A raw HTTP response, as received by a test client. */
 public final class Reply {
     private final String statusLine;
     private final List<Header> headers;
     private final byte[] body;
 
-    /** A header line. */
+    /** An HTTP response header. */
     public record Header(String name, String value) {}
 
     Reply(String statusLine, List<Header> headers, byte[] body) {
@@ -22,12 +22,12 @@ public final class Reply {
         return statusLine;
     }
 
-    /** In their order, repeated ones too. */
+    /** Returns the headers in the order received, including duplicates. */
     public List<Header> headers() {
         return headers;
     }
 
-    /** Without chunk sizes, otherwise as it came. */
+    /** Returns the body with chunked transfer encoding removed, but not decompressed. */
     public byte[] body() {
         return body;
     }
@@ -36,7 +36,10 @@ public final class Reply {
         return Integer.parseInt(statusLine.split(" ", -1)[1]);
     }
 
-    /** The value of a header that may be there once; empty for none. */
+    /**
+     * Returns the value of a header, or an empty string if the header is absent. Fails the test if the header is
+     * repeated.
+     */
     public String header(String name) {
         List<String> values = headers.stream()
                 .filter(header -> header.name().equalsIgnoreCase(name))
@@ -56,7 +59,7 @@ public final class Reply {
         return new String(body, StandardCharsets.UTF_8);
     }
 
-    /** The text without its last line feed. */
+    /** Returns the body as a string, without the trailing newline of an error response. */
     public String error() {
         return text().replaceFirst("\n$", "");
     }

@@ -16,7 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which path answers which method, and how. The rules were measured on Pushgateway 1.11.2. */
+/**
+ * Verifies the response to each combination of path and HTTP method. The expected behavior was recorded from
+ * Pushgateway 1.11.2.
+ */
 class RoutesTest extends SharedServer {
     private static final List<String> METHODS =
             List.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "TRACE", "get", "BEFORE");
@@ -27,7 +30,7 @@ class RoutesTest extends SharedServer {
         server.leadership = () -> CompletableFuture.completedFuture(true);
     }
 
-    /** The statuses are those of {@link #METHODS}, in their order. */
+    /** The last column lists the expected status code for each HTTP method in {@link #METHODS}, in order. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             /                               | GET, OPTIONS               | 200 200 405 405 405 200 405 405 405 405
@@ -190,7 +193,7 @@ class RoutesTest extends SharedServer {
         }
     }
 
-    /** With a proxy that strips the path of the external URL, one that keeps it, and one that puts another one before it. */
+    /** Covers reverse proxies that strip the external URL's path, keep the path, or prepend a different path. */
     @ParameterizedTest(name = "{0} with the prefix \"{1}\"")
     @CsvSource(
             delimiter = '|',

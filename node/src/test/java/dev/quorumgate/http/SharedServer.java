@@ -5,7 +5,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 
-/** For tests that share a server of the default kind, one for each class; it has forgotten all groups before each test. */
+/**
+ * A base class that starts one default {@link TestServer} per test class, and clears the server's state before each
+ * test.
+ */
 public abstract class SharedServer {
     public static TestServer server;
 

@@ -60,7 +60,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The web server of a node on a free port, with a {@link MemoryLog}. */
+/** Runs a node's HTTP server for tests on a free port, backed by a {@link MemoryLog} instead of Raft. */
 public final class TestServer implements AutoCloseable {
     public static final String NODE = "n1";
     public static final int BODY_BYTES_MAX = 1 << 20;
@@ -71,7 +71,7 @@ public final class TestServer implements AutoCloseable {
                     new Member("n2", "host2", 9191, 9192),
                     new Member("n3", "fd00::3", 9191, 9192)),
             List.of());
-    /** By the log, in which a member has moved. */
+    /** The cluster configuration according to the Raft log, in which member n2 has a new address. */
     public static final ClusterConfiguration ADDRESSES = new ClusterConfiguration(
             1, List.of(new Member(NODE, "host1", 9191, 9192), new Member("n2", "moved", 9191, 9192)), List.of());
 
@@ -82,18 +82,18 @@ public final class TestServer implements AutoCloseable {
     public final Readiness readiness = new Readiness();
     public volatile Optional<RaftStatus> status =
             Optional.of(new RaftStatus(RaftStatus.Role.FOLLOWER, Optional.of("n2"), 7, 41, 40, -1, ADDRESSES));
-    /** What this node says of itself. */
+    /** The status report of this node. */
     public volatile NodeReport report = SampleReport.of(NODE).build();
-    /** What all say of themselves that answer. */
+    /** The cluster view, with the status reports of all reachable members. */
     public volatile ClusterView view = new ClusterView(SampleReport.MEMBERS, Map.of(), Map.of());
-    /** Whether the leader says that no pushes are stored. */
+    /** True if the leader reports that the cluster is rejecting pushes. */
     public volatile boolean pushesRefused;
 
     public volatile boolean isSingleNode;
 
     volatile Supplier<CompletableFuture<Boolean>> leadership = () -> CompletableFuture.completedFuture(true);
 
-    /** How often the node was asked to stop. */
+    /** The number of shutdown requests received. */
     final AtomicInteger quits = new AtomicInteger();
 
     public final NodeServices services;
@@ -181,21 +181,24 @@ public final class TestServer implements AutoCloseable {
         server = api.serve();
     }
 
-    /** Adds the refused pushes to the report of this node, if {@link #view} has one. */
+    /** Returns {@link #view}, with the refused pushes added to this node's report if the report is present. */
     private ClusterView survey() {
         Map<NodeId, NodeReport> reports = new TreeMap<>(view.reports());
         reports.computeIfPresent(report.self().id(), (id, own) -> own.withRefusedPushes(refusals.entries()));
         return new ClusterView(view.configuration(), reports, view.silent());
     }
 
-    /** Uses the real time for pushes, and lets this node answer surveys, as jobs and the trash need it. */
+    /**
+     * Timestamps pushes with the system clock, and includes this node's report in the cluster view. Tests of jobs and
+     * the trash need both.
+     */
     public TestServer live() {
         log.useClock(Instant::now);
         view = new ClusterView(SampleReport.MEMBERS, Map.of(report.self().id(), report), Map.of());
         return this;
     }
 
-    /** Starts a second web server with the same API, and one more route. */
+    /** Starts a second HTTP server with the same API and one additional GET route. */
     public HttpServer serveWith(String path, Handler handler) throws IOException {
         return HttpServer.start(
                 config -> {
@@ -207,12 +210,12 @@ public final class TestServer implements AutoCloseable {
                 ServerLimits.of(HeapBudgets.ofThisProcess(), BODY_BYTES_MAX, false));
     }
 
-    /** Opens the port for OTLP over gRPC. */
+    /** Starts the OTLP/gRPC server on a free port. */
     public OtlpGrpcServer serveOtlp() throws IOException {
         return api.serveOtlp(new ListenAddress("localhost", 0), server);
     }
 
-    /** Creates the admin service of the same node. It has only the calls about groups and rules. */
+    /** Creates an admin service for this node, which supports only the RPCs for groups and rules. */
     public AdminEndpoint admin(RpcChannels channels) {
         return new AdminEndpoint(
                 new FakeCluster(),
@@ -228,7 +231,7 @@ public final class TestServer implements AutoCloseable {
                 List.of());
     }
 
-    /** The routes as Javalin knows them. */
+    /** Returns the HTTP routes that the API registers with Javalin. */
     public List<HandlerMetaInfo> routes() {
         List<HandlerMetaInfo> routes = new ArrayList<>();
         Javalin.create(config -> {
@@ -245,7 +248,7 @@ public final class TestServer implements AutoCloseable {
         return server.connections();
     }
 
-    /** How a server differs from the default. */
+    /** A builder for a test server with non-default settings. */
     public static final class Setup {
         private boolean checked = true;
         private boolean utf8Names;
@@ -316,13 +319,16 @@ public final class TestServer implements AutoCloseable {
             return this;
         }
 
-        /** Without a slash at the end; empty for none. */
+        /** Sets the external URL, which must not end with a slash. An empty string means no external URL. */
         public Setup externalUrl(String url) {
             externalUrl = url;
             return this;
         }
 
-        /** The file with TLS, passwords and so on; followed as by a node. */
+        /**
+         * Sets the web configuration file for TLS, basic auth and similar settings. The file is reloaded on change, as
+         * in a real node.
+         */
         public Setup webConfig(Path file) {
             webConfig = Optional.of(file);
             return this;
@@ -353,7 +359,7 @@ public final class TestServer implements AutoCloseable {
             return this;
         }
 
-        /** As in a cluster, whose nodes tell their own metrics apart by this. */
+        /** Sets the {@code instance} label, which distinguishes the node metrics of cluster members. */
         public Setup instance(String name) {
             instance = Optional.of(name);
             return this;
@@ -364,38 +370,41 @@ public final class TestServer implements AutoCloseable {
             return this;
         }
 
-        /** Lets one push at a time have its turn, and so many wait. */
+        /** Processes one push at a time, and queues up to {@code waitingMax} more pushes. */
         public Setup oneAtATime(int waitingMax) {
             queue = new PushQueue(1, waitingMax);
             return this;
         }
 
-        /** How many bytes of memory all bodies may take together. */
+        /**
+         * Sets the memory budget shared by all request bodies, and allows a quarter as much for partially received
+         * bodies.
+         */
         public Setup bodyMemory(long bytes) {
             bodyMemory = bytes;
             return arrivingMemory(bytes / 4);
         }
 
-        /** The memory for bodies that have not arrived completely. */
+        /** Sets the memory budget for partially received request bodies. */
         public Setup arrivingMemory(long bytes) {
             arrivingMemory = bytes;
             return this;
         }
 
-        /** How slowly bodies may arrive. */
+        /** Sets the minimum rate at which a request body must arrive after the grace period. */
         public Setup pace(Duration time, long bytes) {
             grace = time;
             bytesPerSecond = bytes;
             return this;
         }
 
-        /** After how long a body may have to give way to others. */
+        /** Sets how far a request body may lag behind the minimum rate before it may be rejected to free memory. */
         public Setup slowAfter(Duration time) {
             slowAfter = time;
             return this;
         }
 
-        /** The number of concurrent scrapes, and the time after which a slow one may be aborted. */
+        /** Sets the maximum number of concurrent scrapes, and the time after which a slow scrape may be aborted. */
         public Setup scrapes(int atOnce, Duration maxWait) {
             scrapes = new ResponseLimiter(atOnce, maxWait, "scrapes");
             return this;
@@ -406,13 +415,15 @@ public final class TestServer implements AutoCloseable {
             return this;
         }
 
-        /** What says whether this process has just stood still. */
+        /** Sets the detector that reports whether this process has just resumed from a pause. */
         public Setup pauses(PauseDetector watch) {
             pauses = watch;
             return this;
         }
 
-        /** How long a request waits for the log before it matters whether its client has gone. */
+        /**
+         * Sets how long a request must wait for the log before a client disconnect causes the request to be dropped.
+         */
         public Setup held(Duration time) {
             held = time;
             return this;
@@ -435,7 +446,7 @@ public final class TestServer implements AutoCloseable {
         return RawConnection.open(port());
     }
 
-    /** Sends a request over a new connection. A body has a {@code Content-Length}. */
+    /** Sends a request over a new connection, adding a {@code Content-Length} header for the body. */
     public Reply ask(String method, String target, byte[] body, String... headers) throws IOException {
         List<String> lines = new ArrayList<>(Arrays.asList(headers));
         if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
@@ -446,7 +457,7 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    /** PUT from 127.0.0.N. */
+    /** Sends a PUT request from the loopback address {@code 127.0.0.n}. */
     public Reply putFrom(int n, String target, String body) throws IOException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         try (RawConnection connection = RawConnection.openFrom(n, port())) {
@@ -481,7 +492,7 @@ public final class TestServer implements AutoCloseable {
         return ask("DELETE", target, "", headers);
     }
 
-    /** Stops the web server alone. */
+    /** Stops only the HTTP server, and leaves the in-memory log open. */
     public void stop() {
         server.close();
     }

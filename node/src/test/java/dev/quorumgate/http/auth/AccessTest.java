@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: each route enforces the access rules, and shows no group that the user may not scrape. */
+/** Verifies that every route enforces the access rules, and reveals no group that the user may not scrape. */
 @Tag("slow")
 class AccessTest {
-    /** Of "secret", at the lowest cost. */
+    /** The bcrypt hash of "secret", at the lowest cost factor. */
     private static final String HASH = "$2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge";
 
     @TempDir

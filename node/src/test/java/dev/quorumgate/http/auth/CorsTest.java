@@ -24,8 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: the pages of allowed origins can push and read the response, and can do nothing else. Method: requests with the headers that
- * browsers send.
+ * Goal: web pages from allowed origins can push and read the response, and can do nothing else.
+ *
+ * <p>Method: the tests send requests with the headers that browsers send.
  */
 @Tag("slow")
 class CorsTest {
@@ -36,7 +37,7 @@ class CorsTest {
     private static final String ALLOW_ORIGIN = "Access-Control-Allow-Origin";
     private static final String ALLOW_CREDENTIALS = "Access-Control-Allow-Credentials";
 
-    /** The hash is of "secret". */
+    /** A web configuration with the user alice, whose password is "secret". */
     private static final String USERS =
             "basic_auth_users: {alice: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}\n";
 
@@ -46,10 +47,10 @@ class CorsTest {
     @TempDir
     private static Path directory;
 
-    /** Allows only the shop, and has no passwords. */
+    /** A server without authentication that allows only the origin {@link #SHOP}. */
     private static TestServer open;
 
-    /** Names the shop, allows all origins, and has a password. */
+    /** A server with basic auth that allows all origins, and lists {@link #SHOP} explicitly. */
     private static TestServer closed;
 
     @BeforeAll

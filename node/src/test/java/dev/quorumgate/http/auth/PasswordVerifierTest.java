@@ -15,7 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: checking passwords costs little for those who know theirs, and a bounded amount for those who guess. */
+/** Verifies that password checks are cheap for legitimate users, and that password guessing has a bounded cost. */
 class PasswordVerifierTest {
     private static final String HASH = "$2y$07$" + "a".repeat(53);
     private static final Map<String, Secret> USERS = Map.of("alice", new Secret(HASH));
@@ -134,7 +134,7 @@ class PasswordVerifierTest {
                 .allMatch(guess -> guess.getNow(PasswordVerifier.Verdict.WRONG) != PasswordVerifier.Verdict.RIGHT);
     }
 
-    /** Otherwise a fast rejection would show which users do not exist. */
+    /** Unknown users must not share a cached result, because a fast rejection would reveal which users do not exist. */
     @Test
     void checksTheSameGuessForEachUnknownUser() throws Exception {
         check("bob", "guess").get();

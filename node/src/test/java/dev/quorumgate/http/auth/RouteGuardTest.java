@@ -24,10 +24,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: unauthorized clients get the same answers as from a Pushgateway, for every path. Method: real requests, real bcrypt.
+ * Goal: unauthorized clients get the same responses as from a Pushgateway, for every path.
+ *
+ * <p>Method: the tests use real HTTP requests and real bcrypt hashes.
  */
 class RouteGuardTest {
-    /** Of "secret", at the lowest cost. */
+    /** The bcrypt hash of "secret", at the lowest cost factor. */
     private static final String HASH = "$2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge";
 
     private static final String USERS = "basic_auth_users:\n  alice: " + HASH + "\n";

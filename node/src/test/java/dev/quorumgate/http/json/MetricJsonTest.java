@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Histograms with more buckets than are sorted or reversed at a time. */
+/** Tests the JSON bucket order of histograms that have more buckets than the writer sorts or reverses in one pass. */
 class MetricJsonTest {
     private static final int BUCKETS = 10_000;
 

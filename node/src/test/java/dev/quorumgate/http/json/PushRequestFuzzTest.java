@@ -9,8 +9,10 @@ import java.io.ByteArrayInputStream;
 import java.util.List;
 
 /**
- * Goal: whatever bytes come as a request with several pushes, they are refused in a short text, or give pushes within the
- * limits. Method: as {@code BodiesFuzzTest}.
+ * Goal: any byte sequence sent as a multi-push request is either rejected with a short message, or parsed into pushes
+ * within the limits.
+ *
+ * <p>Method: fuzzing, as in {@code BodiesFuzzTest}.
  */
 class PushRequestFuzzTest {
     private static final int BYTES_MAX = 1 << 16;

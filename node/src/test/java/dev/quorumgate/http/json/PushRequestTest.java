@@ -13,7 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Requests that no JSON parser can read to their end, each for a reason of its own. */
+/**
+ * Verifies that multi-push requests with oversized JSON tokens or invalid encodings are rejected with a short error
+ * message.
+ */
 class PushRequestTest {
     private static final int BYTES_MAX = 1 << 20;
     private static final int MESSAGE_LENGTH_MAX = 600;

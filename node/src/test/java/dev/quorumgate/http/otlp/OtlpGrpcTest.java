@@ -49,10 +49,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** OTLP over gRPC, with the passwords, the TLS and the limits of HTTP. */
+/** Tests OTLP over gRPC, including the basic auth, TLS and limits that it shares with the HTTP server. */
 @Tag("slow")
 class OtlpGrpcTest {
-    /** The password is "secret". */
+    /** A web configuration with the user alice, whose password is "secret". */
     private static final String USERS =
             "basic_auth_users: {alice: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}\n";
 
@@ -168,7 +168,7 @@ class OtlpGrpcTest {
         TestServer server = start(TestServer.with().oneAtATime(30));
         var stub = stub(InsecureChannelCredentials.create());
         stub.export(ROWS);
-        // The client would hold back the headers of a unary call.
+        // Use a streaming call, because the client does not flush the headers of a unary call on their own.
         var method = MetricsServiceGrpc.getExportMethod().toBuilder()
                 .setType(MethodDescriptor.MethodType.CLIENT_STREAMING)
                 .build();

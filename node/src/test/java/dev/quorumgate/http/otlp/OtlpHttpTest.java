@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** OTLP over HTTP, together with the rules, the jobs and the trash. */
+/** Tests OTLP over HTTP, and its interaction with rules, job states and the trash. */
 class OtlpHttpTest {
     private static final String PROTOBUF = "Content-Type: application/x-protobuf";
     private static final String JSON = "Content-Type: application/json";
@@ -118,13 +118,13 @@ class OtlpHttpTest {
         for (String key : List.of("1", "1", "2", "", "")) {
             assertThat(hintFor(named, "Idempotency-Key: " + key)).isEmpty();
             assertThat(hintFor(fine, "Idempotency-Key: " + key)).isEmpty();
-            // Only a repetition under another key leaves the total in doubt.
+            // Only a repeated export without the original key causes a warning about the total.
             assertThat(hintFor(ambiguous, "Idempotency-Key: " + key).contains("service.instance.id"))
                     .isEqualTo(!key.equals("1"));
         }
         server.log
                 .append(server.log.commands().get(server.log.commands().size() - 1))
-                .join(); // as a node does after an election
+                .join(); // retry, as after an election
 
         assertThat(Stream.of("named", "fine", "ambiguous").map(this::valueOf)).containsExactly("1", "1", "4");
     }

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a team finds its jobs, and the page of a job explains its state and has lines that work when they are copied. */
+/**
+ * Verifies that a team can find its jobs in the web UI, and that the job page explains the job's state and shows
+ * commands that work when copied.
+ */
 class JobPageTest {
     private JobScene scene;
     private TestServer server;

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the pages show the stored data and how current it is, also without JavaScript, and pushed texts can do no harm. */
+/**
+ * Verifies that the web UI shows the stored data and its freshness without JavaScript, and that pushed strings are
+ * rendered safely.
+ */
 class PagesTest extends SharedServer {
     private static final RaftStatus WITHOUT_LEADER =
             new RaftStatus(RaftStatus.Role.CANDIDATE, Optional.empty(), 8, 41, 40, -1, TestServer.ADDRESSES);
@@ -503,7 +506,7 @@ class PagesTest extends SharedServer {
                         "n2");
     }
 
-    /** These members, and no other ones. */
+    /** Sets the cluster view so that only the members with the given reports are reachable. */
     private void answers(SampleReport... reports) {
         server.view = new ClusterView(
                 SampleReport.MEMBERS,

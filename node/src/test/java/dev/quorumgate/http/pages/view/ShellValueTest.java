@@ -6,7 +6,10 @@ import dev.quorumgate.metrics.model.Label;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a copied ping line reaches the check whose address has a star. */
+/**
+ * Verifies that a ping command copied from the job page reports to the intended check when the check's labels contain a
+ * wildcard.
+ */
 class ShellValueTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
