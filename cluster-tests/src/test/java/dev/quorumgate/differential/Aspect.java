@@ -1,16 +1,16 @@
 package dev.quorumgate.differential;
 
-/** In what two gateways can differ after a request. */
+/** The parts of a response, or of the following scrape, in which Quorumgate and the Pushgateway can differ. */
 public enum Aspect {
     STATUS,
-    /** What the body says, as far as it is meant to be the same. */
+    /** The parts of the response body that are expected to match. */
     BODY,
     CONTENT_TYPE,
     CONTENT_ENCODING,
     ALLOW,
     LOCATION,
-    /** HELP lines of what a scrape shows then. */
+    /** The HELP lines of the scrape that follows the request. */
     HELP,
-    /** All else that a scrape shows then. */
+    /** The scrape that follows the request, except for its HELP lines. */
     SHOWN
 }

@@ -22,13 +22,15 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What two answers of one status say, each kind of content compared in its own way. */
+/**
+ * Compares the bodies of two responses that have the same status, with a separate normalization for each content type.
+ */
 final class Bodies {
     private static final String PROTOBUF = "application/vnd.google.protobuf";
 
     private Bodies() {}
 
-    /** What differs, in words; empty if nothing does. */
+    /** Returns a description of how the response bodies differ, or an empty string if they match. */
     static String difference(Step step) {
         Reply quorumgate = step.quorumgate();
         Reply pushgateway = step.pushgateway();
@@ -40,7 +42,7 @@ final class Bodies {
             return difference(json(quorumgate.text()), json(pushgateway.text()));
         }
         if (type.startsWith("text/html")) {
-            return ""; // a page for people
+            return ""; // web UI pages are not compared
         }
         if (pushgateway.status() == 200 && type.startsWith("text/plain; version=")) {
             return Exposition.difference(
@@ -50,13 +52,16 @@ final class Bodies {
         return ErrorTexts.same(step) ? "" : "Quorumgate: " + quorumgate + "\n    Pushgateway: " + pushgateway;
     }
 
-    /** Whether two answers of the query API are the same but for families of which one says something else on purpose. */
+    /** Returns whether the two query API responses are equal, ignoring the families that match the predicate. */
     static boolean sameJsonBut(BiPredicate<String, JsonObject> family, Step step) {
         return without(family, json(step.quorumgate().text()))
                 .equals(without(family, json(step.pushgateway().text())));
     }
 
-    /** Whether two scrapes in protobuf are the same but for fields of metrics that the client model does not have. */
+    /**
+     * Returns whether the two protobuf scrapes are equal, ignoring metric fields that the Prometheus client model does
+     * not define.
+     */
     static boolean sameProtobufButUnknownFields(Step step) {
         return isProtobuf(step.quorumgate())
                 && isProtobuf(step.pushgateway())
@@ -64,7 +69,10 @@ final class Bodies {
                         .equals(families(step.pushgateway(), Bodies::withoutUnknownFields));
     }
 
-    /** Whether two scrapes in protobuf are the same but for metrics of the Pushgateway that have a label twice. */
+    /**
+     * Returns whether the two protobuf scrapes are equal, ignoring Pushgateway metrics that have a duplicate label
+     * name.
+     */
     static boolean sameProtobufButDoubledLabels(Step step) {
         return isProtobuf(step.quorumgate())
                 && isProtobuf(step.pushgateway())
@@ -114,7 +122,7 @@ final class Bodies {
         return here.isEmpty() && there.isEmpty() ? "" : "Quorumgate: " + here + "\n    Pushgateway: " + there;
     }
 
-    /** The pushed families of a scrape in protobuf, by name, metrics in the order of their text. */
+    /** Returns the pushed families of a protobuf scrape by name, with the metrics rendered as strings and sorted. */
     private static Map<String, List<String>> families(Reply scrape, Function<Metric, Stream<Metric>> compared) {
         Map<String, List<String>> families = new TreeMap<>();
         try {
@@ -140,7 +148,10 @@ final class Bodies {
         return families;
     }
 
-    /** Without times; groups and metrics, which the Pushgateway has in any order, in that of their text. */
+    /**
+     * Parses a query API response and removes its timestamps. Sorts the groups and metrics, which the Pushgateway
+     * returns in arbitrary order.
+     */
     private static JsonElement json(String text) {
         JsonElement all = JsonParser.parseString(text);
         if (!all.isJsonObject() || !all.getAsJsonObject().has("data")) {
@@ -150,7 +161,7 @@ final class Bodies {
         if (data.isJsonArray()) {
             all.getAsJsonObject().add("data", sorted(data.getAsJsonArray(), true));
         } else {
-            all.getAsJsonObject().remove("data"); // versions, flags and times, which are each one's own
+            all.getAsJsonObject().remove("data"); // versions, flags and times differ between the gateways
         }
         return all;
     }

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** The known differences in accepted bodies: Quorumgate refuses bodies that scrapers cannot read. */
+/**
+ * The known differences from the Pushgateway in which push bodies are accepted. For example, Quorumgate rejects bodies
+ * that scrapers cannot read.
+ */
 final class BodyDifferences {
     private static final Set<Aspect> REFUSED = Set.of(STATUS, BODY, SHOWN);
 
@@ -38,7 +41,10 @@ final class BodyDifferences {
     private static final Pattern TYPE_BEHIND_PARTS = Pattern.compile(
             "(?s)(?:^|\n)\\s*([\\w:]+)_(?:sum|count|bucket)\\b.*\n\\s*#\\s*TYPE\\s+\\1\\s+(?i:summary|histogram)");
 
-    /** What the Pushgateway says of texts that Quorumgate takes as their clean form. */
+    /**
+     * Matches the Pushgateway's parse errors for text format deviations that Quorumgate tolerates, such as CRLF line
+     * endings.
+     */
     private static final Pattern OF_SAVED_TEXT = Pattern.compile(
             "unexpected end of input stream|invalid metric name"
                     + "|second (HELP|TYPE) line for metric name|unknown metric type|expected integer as timestamp, got"
@@ -249,7 +255,7 @@ final class BodyDifferences {
 
     private BodyDifferences() {}
 
-    /** Whether there is a metric without a value of the family's type. */
+    /** Returns whether any metric lacks a value of its family's type. */
     private static boolean isMixed(MetricFamily family) {
         return family.getMetricList().stream().anyMatch(metric -> switch (family.getType()) {
             case COUNTER -> !metric.hasCounter();
@@ -275,14 +281,14 @@ final class BodyDifferences {
                                         .anyMatch(label -> label.getName().equals("le"))));
     }
 
-    /** Quorumgate refuses a text with these words. */
+    /** Matches steps in which Quorumgate rejects a text body with a parse error that matches the regular expression. */
     private static Predicate<Step> text(String words) {
         Pattern pattern = Pattern.compile("(?s)text format parsing error in line \\d+" + words + ".*");
         return step -> step.quorumgate().status() == 400
                 && pattern.matcher(step.quorumgate().text()).matches();
     }
 
-    /** Quorumgate refuses messages with these words. */
+    /** Matches steps in which Quorumgate rejects a protobuf body with an error that matches the regular expression. */
     private static Predicate<Step> messages(String words) {
         Pattern pattern = Pattern.compile("(?s)(" + words + ").*");
         return step -> step.isProtobuf()

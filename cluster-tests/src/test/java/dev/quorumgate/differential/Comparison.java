@@ -4,7 +4,7 @@ import dev.quorumgate.differential.wire.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds what differs after a request, known or not. */
+/** Finds all differences between Quorumgate and the Pushgateway after a request, including the known differences. */
 final class Comparison {
     private Comparison() {}
 
@@ -38,7 +38,7 @@ final class Comparison {
         compareHeader("Content-Encoding", Aspect.CONTENT_ENCODING, step, found);
         compareHeader("Allow", Aspect.ALLOW, step, found);
         compareHeader("Location", Aspect.LOCATION, step, found);
-        // The bodies of redirections are for people who look at them, which no client does.
+        // Redirect bodies are not compared, because clients ignore them.
         String body = step.pushgateway().isRedirect() ? "" : Bodies.difference(step);
         if (!body.isEmpty()) {
             found.add(new Difference(Aspect.BODY, body));

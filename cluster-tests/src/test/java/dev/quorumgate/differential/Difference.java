@@ -1,6 +1,6 @@
 package dev.quorumgate.differential;
 
-/** One thing that is not the same, in words. */
+/** An observed difference between Quorumgate and the Pushgateway, with a human-readable description. */
 record Difference(Aspect aspect, String text) {
     static Difference of(Aspect aspect, Object quorumgate, Object pushgateway) {
         return new Difference(aspect, "Quorumgate: " + quorumgate + "\n    Pushgateway: " + pushgateway);

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Compares sequences, one seed after the other. Used by {@code scripts/differential}. */
+/**
+ * Compares Quorumgate with the Pushgateway on random request sequences from consecutive seeds. Used by
+ * {@code scripts/differential}.
+ */
 public final class Differential {
     private static final int KINDS_TOLD_MAX = 30;
     private static final Duration TELL_EACH = Duration.ofMinutes(1);
@@ -32,7 +35,10 @@ public final class Differential {
         System.exit(report.findings().isEmpty() ? 0 : 1);
     }
 
-    /** Runs the sequences of this seed and those after it until the time is over; at least one. */
+    /**
+     * Runs the request sequences of consecutive seeds until the duration has elapsed. Always runs at least one
+     * sequence.
+     */
     Report runFor(long firstSeed, Duration time) throws IOException, InterruptedException {
         long begun = System.nanoTime();
         Report report = new Report(table);
@@ -57,7 +63,7 @@ public final class Differential {
         return report;
     }
 
-    /** Runs the sequences of so many seeds. */
+    /** Runs the request sequences of {@code count} consecutive seeds. */
     public Report run(long firstSeed, int count) throws IOException, InterruptedException {
         Report report = new Report(table);
         try (Sequences sequences = new Sequences(table)) {

@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether an error of Quorumgate begins with the text of the Pushgateway, before any explanation. Programs and people may
- * rely on these texts.
+ * Checks that a Quorumgate error message starts with the Pushgateway's message, on which programs and users may rely.
+ * Quorumgate may append an explanation.
  */
 final class ErrorTexts {
     static final String INCONSISTENT = "pushed metrics are invalid or inconsistent with existing metrics: ";
     private static final String TEXT_FORMAT = "text format parsing error in line ";
 
-    /** How the Pushgateway prints a metric differs from build to build. */
+    /** Matches a metric in an error message. The Pushgateway's formatting of metrics varies between builds. */
     private static final String METRIC = "(?s)\\{.*\\}(?= (?:is not|was collected|has|must not))";
 
     private static final Pattern COLLISION = Pattern.compile(
@@ -32,7 +32,7 @@ final class ErrorTexts {
         }
         boolean encoded = step.request().header("Content-Encoding").isPresent();
         if (encoded && pushgateway.startsWith(TEXT_FORMAT) && !quorumgate.startsWith(TEXT_FORMAT)) {
-            return !quorumgate.isBlank(); // the Pushgateway parses what it has when it comes to the damage
+            return !quorumgate.isBlank(); // the Pushgateway parses the bytes that precede the corruption
         }
         boolean readByOthers = step.isProtobuf() || encoded;
         if (pushgateway.startsWith(TEXT_FORMAT) || !(step.pushgateway().status() == 400 && readByOthers)) {
@@ -41,7 +41,10 @@ final class ErrorTexts {
         return !quorumgate.isBlank();
     }
 
-    /** Quorumgate may add an explanation, and the Pushgateway may report more or fewer of several mistakes. */
+    /**
+     * Returns whether both gateways report a common error. Quorumgate may append an explanation, and the Pushgateway
+     * may report a different subset of the errors.
+     */
     private static boolean haveOneInCommon(Set<String> quorumgate, Set<String> pushgateway) {
         return quorumgate.stream().anyMatch(here -> pushgateway.stream().anyMatch(here::startsWith));
     }
@@ -50,7 +53,10 @@ final class ErrorTexts {
         return text.split("\n", 2)[0];
     }
 
-    /** The kind of mistake, without the metric, and without the order of two types or names. */
+    /**
+     * Splits a consistency error message into its errors, each normalized to omit the metric and the order of
+     * conflicting types or names.
+     */
     private static Set<String> kinds(String text) {
         String reasons = text.substring(INCONSISTENT.length());
         Stream<String> each = reasons.matches("(?s)\\d+ error\\(s\\) occurred:.*")
@@ -62,7 +68,7 @@ final class ErrorTexts {
     }
 
     private static String kind(String reason) {
-        // Quorumgate puts names as they are where the Pushgateway quotes them.
+        // Quorumgate prints names verbatim where the Pushgateway quotes them.
         String bare = reason.strip().replace("\n", "\\n").replaceAll(METRIC, "METRIC");
         Matcher collision = COLLISION.matcher(bare);
         if (collision.matches()) {

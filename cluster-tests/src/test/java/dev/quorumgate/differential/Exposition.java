@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The pushed part of a text scrape in a comparable form. Times become one word, and the metrics of a family are sorted by
- * their labels. The lines of a metric and the families keep their order.
+ * The pushed metrics of a text scrape, normalized for comparison. Push times become a placeholder, and a family's
+ * metrics are sorted by their labels. The lines of each metric keep their order.
  *
- * @param status of the scrape; there are only families for 200
- * @param families by name
+ * @param status the scrape's HTTP status
+ * @param families the families by name, or empty unless the status is 200
  */
 record Exposition(int status, Map<String, Family> families) {
     private static final Pattern OWN =
@@ -23,13 +23,13 @@ record Exposition(int status, Map<String, Family> families) {
     private static final Pattern PART = Pattern.compile("[,{](?:le|quantile)=\"[^\"]*\"(?=} )");
 
     /**
-     * A family as it is shown.
+     * The lines of one metric family in a scrape.
      *
-     * @param help the whole line, empty for none
+     * @param help the whole HELP line, or empty if the family has none
      */
     record Family(String help, String type, List<String> samples) {}
 
-    /** Whether a family of this name may be a gateway's own. */
+    /** Returns whether a family name may belong to a gateway's own metrics or to the test's barrier metric. */
     static boolean isOwn(String name) {
         return OWN.matcher(name).matches();
     }
@@ -38,7 +38,7 @@ record Exposition(int status, Map<String, Family> families) {
         Map<String, Family> families = new TreeMap<>();
         if (scrape.status() == 200) {
             Reader reader = new Reader(families);
-            // Not lines(), which would take the carriage returns of labels for ends of lines.
+            // String.lines() would treat carriage returns in label values as line breaks.
             for (String line : scrape.text().split("\n", -1)) {
                 reader.read(line);
             }
@@ -47,7 +47,7 @@ record Exposition(int status, Map<String, Family> families) {
         return new Exposition(scrape.status(), families);
     }
 
-    /** Without the lines that may differ by chance in the Pushgateway. */
+    /** Returns a copy without HELP lines, which the Pushgateway chooses nondeterministically. */
     Exposition withoutHelp() {
         Map<String, Family> without = new TreeMap<>(families);
         without.replaceAll((name, family) -> new Family("", family.type(), family.samples()));
@@ -60,7 +60,7 @@ record Exposition(int status, Map<String, Family> families) {
                         Map.Entry::getKey, each -> each.getValue().help()));
     }
 
-    /** The families that are not the same in both, as both show them. */
+    /** Describes the families that differ between the two scrapes, as each gateway exposes them. */
     static String difference(Exposition quorumgate, Exposition pushgateway) {
         if (quorumgate.status != pushgateway.status) {
             return "Quorumgate is " + quorumgate.status + ", the Pushgateway's " + pushgateway.status;

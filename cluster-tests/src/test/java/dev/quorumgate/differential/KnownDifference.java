@@ -6,14 +6,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * An intended difference.
+ * An intentional, documented difference between Quorumgate and the Pushgateway.
  *
- * @param row beginning of its row in {@code docs/differences.md}
+ * @param row the start of the matching table row in {@code docs/differences.md}
  * @param reason why Quorumgate differs
- * @param aspects of the response, or of the scrape after it, that may differ
- * @param when whether a step is such a case and Quorumgate behaves as intended, as narrow as possible
- * @param mode in which {@code example} shows it
- * @param example the shortest requests that show it with the last one
+ * @param aspects the parts of the response, or of the following scrape, that may differ
+ * @param when matches, as narrowly as possible, the steps in which the difference occurs and Quorumgate behaves as
+ *     intended
+ * @param mode the mode in which to run {@code example}
+ * @param example the shortest request sequence whose last request shows the difference
  */
 public record KnownDifference(
         String name,

@@ -3,14 +3,14 @@ package dev.quorumgate.differential;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The flags that change what a gateway takes: both sides are started with the same. */
+/** A combination of the flags that affect which pushes a gateway accepts. Both gateways start with the same flags. */
 public enum Mode {
     DEFAULT(true, false),
     UTF8_NAMES(true, true),
     UNCHECKED(false, false),
     UNCHECKED_UTF8_NAMES(false, true);
 
-    /** How often each comes in eight sequences; people use the first one. */
+    /** The modes of eight consecutive seeds, weighted toward the default mode, which is typical in practice. */
     private static final List<Mode> OF_EIGHT =
             List.of(DEFAULT, UTF8_NAMES, DEFAULT, UNCHECKED, DEFAULT, UTF8_NAMES, DEFAULT, UNCHECKED_UTF8_NAMES);
 
@@ -22,7 +22,7 @@ public enum Mode {
         this.utf8Names = utf8Names;
     }
 
-    /** The mode of the sequence that a seed makes. */
+    /** Returns the mode for a seed's request sequence. */
     static Mode of(long seed) {
         return OF_EIGHT.get((int) Math.floorMod(seed, (long) OF_EIGHT.size()));
     }
@@ -46,7 +46,7 @@ public enum Mode {
         return flags;
     }
 
-    /** What to ask of a scrape so that names come as they are. */
+    /** Returns the escaping scheme to request so that a scrape returns names unchanged. */
     String escaping() {
         return utf8Names ? "allow-utf-8" : "underscores";
     }

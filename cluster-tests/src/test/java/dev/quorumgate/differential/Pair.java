@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A node, and a Pushgateway beside it: both get each request, one after the other. */
+/** A Quorumgate node and a Pushgateway that receive the same requests, one gateway after the other. */
 final class Pair implements AutoCloseable {
     private static final AtomicInteger STARTED = new AtomicInteger();
 
-    /** Job and metric by which is known that the Pushgateway has done what it has answered; no request has it. */
+    /**
+     * The job and metric name of a marker push that shows when the Pushgateway has applied all acknowledged writes. No
+     * generated request uses this name.
+     */
     static final String BARRIER = "differential_barrier";
 
     private final Mode mode;
@@ -56,7 +59,7 @@ final class Pair implements AutoCloseable {
         return pushgateway.restarts();
     }
 
-    /** Sends one more request to both, and looks at what each shows then. */
+    /** Sends a request to both gateways, and then scrapes both. */
     Step send(List<Request> before, Request request) throws IOException, InterruptedException {
         Reply ourReply = quorumgate.send(request);
         Reply pushgatewayReply = pushgateway.send(request);
@@ -70,7 +73,7 @@ final class Pair implements AutoCloseable {
                 Exposition.of(pushgateway.sendWithoutWaiting(scrape("/metrics"))));
     }
 
-    /** Makes both empty. */
+    /** Wipes all groups from both gateways. */
     void reset() throws IOException, InterruptedException {
         pushgateway.wipe();
         Reply wiped = quorumgate.send(Request.of("PUT", "/api/v1/admin/wipe"));

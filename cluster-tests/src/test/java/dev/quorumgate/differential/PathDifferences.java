@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** The known differences in how paths are read. */
+/** The known differences from the Pushgateway in URL path parsing. */
 final class PathDifferences {
     static final List<KnownDifference> TABLE = List.of(
             new KnownDifference(

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The real Pushgateway 1.11, in memory only. It answers deletions, and unchecked pushes, before it does them. */
+/**
+ * A real Pushgateway 1.11 process without persistence. It acknowledges deletions and unchecked pushes before applying
+ * them, so {@link #send} waits until they are applied.
+ */
 final class ReferenceGateway {
     private static final String BARRIER_PATH = "/metrics/job/" + Pair.BARRIER;
     private static final long POLL_MILLIS = 2;
@@ -36,7 +39,7 @@ final class ReferenceGateway {
         this.connection = new HttpConnection(port);
     }
 
-    /** Starts one, which ends with {@code run}; skips the test where version 1.11 cannot be had. */
+    /** Starts a Pushgateway that stops when {@code run} closes. Skips the test if version 1.11 is unavailable. */
     static ReferenceGateway start(TestRun run, Mode mode) throws IOException, InterruptedException {
         int port = FreePorts.take();
         List<String> command = new ArrayList<>(List.of(
@@ -72,7 +75,7 @@ final class ReferenceGateway {
         return connection.send(request);
     }
 
-    /** Removes everything; also what lets every scrape and push fail. */
+    /** Removes all groups, including invalid groups that make every scrape and push fail. */
     void wipe() throws IOException, InterruptedException {
         Reply reply = send(Request.of("PUT", "/api/v1/admin/wipe"));
         if (reply.status() != 202) {
@@ -80,17 +83,20 @@ final class ReferenceGateway {
         }
     }
 
-    /** How often it had to be started again because a request had ended it. */
+    /** Returns how many times the Pushgateway was restarted because a request had crashed it. */
     int restarts() {
         return restarts;
     }
 
-    /** Waits until earlier requests are done. One thread does all writes in the order of their responses. */
+    /**
+     * Waits until all acknowledged writes are applied. The Pushgateway applies writes on one thread, in the order of
+     * their responses.
+     */
     private void awaitWriter() throws IOException, InterruptedException {
         barriers++;
         Reply pushed = connection.send(Request.put(BARRIER_PATH, Pair.BARRIER + " " + barriers + "\n"));
         if (mode.checked()) {
-            return; // a checked push, accepted or not, is answered when it is done
+            return; // the response to a checked push comes only after the push is processed
         }
         String goal = "\"" + Pair.BARRIER + "\":{";
         String value = "\"value\":\"" + barriers + "\"";
@@ -101,8 +107,8 @@ final class ReferenceGateway {
                 return;
             }
             if (shown.status() == 0) {
-                // A native histogram that contradicts itself lets the Pushgateway's handler crash, and all that is left
-                // is time.
+                // An inconsistent native histogram crashes the Pushgateway's query handler, so fall back to a fixed
+                // delay.
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS * BLIND_POLLS);
                 return;
             }

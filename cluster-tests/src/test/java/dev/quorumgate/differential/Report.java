@@ -7,19 +7,23 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a run has compared and found. */
+/** The request counts, known differences and unexpected differences (findings) of a differential test run. */
 public final class Report {
     private final Map<String, Integer> requests = new TreeMap<>();
     private final Map<String, Integer> known = new LinkedHashMap<>();
     private final Map<String, String> findings = new LinkedHashMap<>();
     private int sequences;
 
-    /** @param table the known differences, all of which a long run should meet */
+    /**
+     * Creates an empty report.
+     *
+     * @param table the known differences, all of which a long run should encounter
+     */
     public Report(List<KnownDifference> table) {
         table.forEach(each -> known.put(each.name(), 0));
     }
 
-    /** Counts a sequence; gives whether it found something of a kind that was not found before. */
+    /** Counts a sequence, and returns whether it found a new kind of unexpected difference. */
     boolean add(Sequences.Verdict verdict) {
         sequences++;
         verdict.compared().forEach(step -> requests.merge(category(step), 1, Integer::sum));
@@ -27,7 +31,7 @@ public final class Report {
         return !verdict.isClean() && !findings.containsKey(kind(verdict));
     }
 
-    /** Keeps one finding of each kind. */
+    /** Records a minimized finding. The report keeps one finding of each kind. */
     void keep(Sequences.Verdict pushgateway, long seed, Sequences.Verdict shrunk) {
         findings.put(kind(pushgateway), "seed " + seed + ", " + shrunk.found());
     }
@@ -36,7 +40,7 @@ public final class Report {
         return requests.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** Everything that differed and is not known, in words. */
+    /** Returns descriptions of the unexpected differences. */
     public List<String> findings() {
         return List.copyOf(findings.values());
     }
@@ -53,7 +57,9 @@ public final class Report {
         return text.toString();
     }
 
-    /** Method, kind of content and the Pushgateway's status. */
+    /**
+     * Returns the category under which a request is counted: its method, its body format and the Pushgateway's status.
+     */
     private static String category(Step step) {
         Request request = step.request();
         String content = "";
@@ -64,7 +70,7 @@ public final class Report {
         return request.method() + content + " → " + step.pushgateway().status();
     }
 
-    /** The same for findings that one change is likely to mend. */
+    /** Returns a deduplication key, which is equal for findings that probably have the same cause. */
     private static String kind(Sequences.Verdict verdict) {
         Step last = verdict.last();
         List<Aspect> aspects =

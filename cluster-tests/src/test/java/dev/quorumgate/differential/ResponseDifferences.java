@@ -135,7 +135,10 @@ final class ResponseDifferences {
 
     private ResponseDifferences() {}
 
-    /** Whether this is the query of all groups, and it differs in nothing but families that are known to. */
+    /**
+     * Returns whether the step queries all groups, and the JSON responses differ only in families with a known
+     * difference.
+     */
     private static boolean isJson(Step step) {
         Set<String> ambiguous = namesOfAmbiguous(step);
         return step.rawPath().equals(JSON.target())
@@ -148,7 +151,10 @@ final class ResponseDifferences {
                 || (family.has("metrics") && family.getAsJsonArray("metrics").isEmpty());
     }
 
-    /** The families that were pushed with a metric that has values of several types, as {@link Reply#text} has their names. */
+    /**
+     * Returns the names of the pushed families in which a metric has values of several types, decoded as in
+     * {@link Reply#text}.
+     */
     private static Set<String> namesOfAmbiguous(Step step) {
         return step.requests()
                 .flatMap(each -> PushedMessages.of(each).stream())

@@ -7,7 +7,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sends sequences of requests to pairs of gateways and judges each answer by the table of known differences. */
+/**
+ * Sends request sequences to Quorumgate and the Pushgateway, and evaluates each pair of responses against the known
+ * differences.
+ */
 public final class Sequences implements AutoCloseable {
     private final List<KnownDifference> table;
     private final Map<Mode, Pair> pairs = new EnumMap<>(Mode.class);
@@ -17,23 +20,27 @@ public final class Sequences implements AutoCloseable {
     }
 
     /**
-     * What became of a sequence. It ends early where states have come to differ, or something differs that should not.
+     * The result of a request sequence. A sequence stops early when the gateways' states diverge, or at an unexpected
+     * difference.
      *
-     * @param compared the steps, in their order
-     * @param known the known differences that were met
-     * @param findings those differences of the last step that no known one explains
+     * @param compared the executed steps, in order
+     * @param known the known differences that occurred
+     * @param findings the differences in the last step that no known difference explains
      */
     public record Verdict(List<Step> compared, List<KnownDifference> known, List<Difference> findings) {
         boolean isClean() {
             return findings.isEmpty();
         }
 
-        /** The last step: where something was found, this is it. */
+        /** Returns the last executed step, which is the step that produced any findings. */
         Step last() {
             return compared.get(compared.size() - 1);
         }
 
-        /** A description of the finding; empty if there is none. */
+        /**
+         * Describes the unexpected differences and the requests that caused them, or returns an empty string if there
+         * are none.
+         */
         public String found() {
             if (isClean()) {
                 return "";
@@ -45,7 +52,7 @@ public final class Sequences implements AutoCloseable {
         }
     }
 
-    /** Runs one, on empty gateways. */
+    /** Runs a request sequence, starting with empty gateways. */
     public Verdict run(Mode mode, List<Request> requests) throws IOException, InterruptedException {
         Pair pair = pair(mode);
         List<Step> compared = new ArrayList<>();
@@ -74,7 +81,7 @@ public final class Sequences implements AutoCloseable {
         }
     }
 
-    /** How often a request has ended a Pushgateway. */
+    /** Returns how many times a request has crashed a Pushgateway. */
     int restarts() {
         return pairs.values().stream().mapToInt(Pair::restarts).sum();
     }
@@ -85,8 +92,8 @@ public final class Sequences implements AutoCloseable {
     }
 
     /**
-     * Whether the gateways may hold different things now. It need not show in the text: a push that both refuse for different
-     * reasons counts as a failure of its group on one side only.
+     * Returns whether the gateways' states may now differ. A text scrape may not reveal the divergence: if both reject
+     * a push for different reasons, only one may record a failure for the group.
      */
     private static boolean haveDiverged(Step step, List<Difference> differences) {
         return differences.stream()

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes a sequence that shows a difference as short as it can, so that people see what matters. */
+/** Minimizes a request sequence that shows a difference, so that the cause is easier to see. */
 final class Shrinker {
     private static final int TRIES_MAX = 150;
 
@@ -18,7 +18,10 @@ final class Shrinker {
         this.sequences = sequences;
     }
 
-    /** A verdict over fewer requests and lines that finds something in the same aspect; the given one if there is none. */
+    /**
+     * Returns the result of a sequence with fewer requests or lines that differs in the same aspects, or the given
+     * result if no shorter sequence does.
+     */
     Sequences.Verdict shrink(Sequences.Verdict found) throws IOException, InterruptedException {
         Sequences.Verdict best = found;
         boolean shorter = true;

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The known differences in what a push does beside others. */
+/** The known differences from the Pushgateway in how a push interacts with stored metrics. */
 final class StateDifferences {
     static final List<KnownDifference> TABLE = List.of(
             new KnownDifference(
@@ -33,7 +33,7 @@ final class StateDifferences {
                             && step.pushgateway().text().contains(" is not a")
                             && step.quorumgateAccepts(),
                     Mode.DEFAULT,
-                    // One in six the Pushgateway takes, by the order in which it happens to compare.
+                    // The Pushgateway accepts one in six of these pushes, depending on its random comparison order.
                     followedByMany(Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"), "m 1\n")),
             new KnownDifference(
                     "the gateway's own metrics without a type",
@@ -101,7 +101,7 @@ final class StateDifferences {
                                             && (step.pushgatewayAccepts()
                                                     || step.pushgateway().text().startsWith(ErrorTexts.INCONSISTENT)))),
                     Mode.DEFAULT,
-                    // One in six the Pushgateway refuses, by the order in which it happens to compare.
+                    // The Pushgateway rejects one in six of these pushes, depending on its random comparison order.
                     followedByMany(Request.put("/metrics/job/a", "# TYPE m gauge_histogram\nm_count 1\n"), "m 1\n")),
             new KnownDifference(
                     "families of the Go runtime",
@@ -160,12 +160,12 @@ final class StateDifferences {
                     Set.of(BODY),
                     step -> step.pushgateway().text().startsWith(ErrorTexts.INCONSISTENT)
                             && step.quorumgateRefuses(400, ErrorTexts.INCONSISTENT)
-                            // The Pushgateway ends with a collision of names, if that is what it meets first.
+                            // The Pushgateway stops at a name collision if it finds that error first.
                             && (!step.quorumgateRefuses(400, " group {")
                                     || step.pushgateway().text().contains(" collides with "))
                             && step.before().stream().anyMatch(Request::pushes),
                     Mode.DEFAULT,
-                    // Which mistake the Pushgateway tells depends on the order in which it happens to compare.
+                    // The error that the Pushgateway reports depends on its random comparison order.
                     followedByMany(Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"), "m 1\nm 1\n")),
             new KnownDifference(
                     "an empty HELP",
@@ -196,7 +196,10 @@ final class StateDifferences {
 
     private StateDifferences() {}
 
-    /** Enough pushes of one body, each to another job, that chance has no influence. */
+    /**
+     * Returns the first request followed by pushes of one body to many jobs, so that the outcome does not depend on the
+     * Pushgateway's random comparison order.
+     */
     private static List<Request> followedByMany(Request first, String body) {
         Stream<Request> many = Stream.of("bcdefghijkl".split("")).map(job -> Request.put("/metrics/job/" + job, body));
         return Stream.concat(Stream.of(first), many).toList();
@@ -226,7 +229,7 @@ final class StateDifferences {
         return help.isEmpty() || loose(text).contains(loose(help.split(" ", 4)[3]));
     }
 
-    /** Without names that only one of them escapes. */
+    /** Removes backslashes, quotes, newlines and the letter n, so that escaped and unescaped text compare equal. */
     private static String loose(String text) {
         return text.replaceAll("[\\\\\"n\\n]", "");
     }

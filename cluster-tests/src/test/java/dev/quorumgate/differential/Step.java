@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What one request of a sequence led to.
+ * One request of a sequence, with both gateways' responses and the scrapes that followed.
  *
- * @param before the requests of the sequence that went before it, from an empty state on
- * @param quorumgateShown what a node shows after it
- * @param pushgatewayShown what the pushgateway shows after it
+ * @param before the earlier requests of the sequence, which started from an empty state
+ * @param quorumgateShown the scrape of Quorumgate after the request
+ * @param pushgatewayShown the scrape of the Pushgateway after the request
  */
 public record Step(
         Mode mode,
@@ -23,18 +23,21 @@ public record Step(
         Exposition quorumgateShown,
         Exposition pushgatewayShown) {
 
-    /** The sequence up to here, this request included. */
+    /** Returns the sequence's requests up to and including this step's request. */
     Stream<Request> requests() {
         return Stream.concat(before.stream(), Stream.of(request));
     }
 
-    /** Whether Quorumgate refuses with this status and a text that has these words in it. */
+    /**
+     * Returns whether Quorumgate responded with the given status and, except for HEAD, a body that contains the
+     * message.
+     */
     boolean quorumgateRefuses(int status, String words) {
         return quorumgate.status() == status
                 && (request.method().equals("HEAD") || quorumgate.text().contains(words));
     }
 
-    /** Whether both take a push without a word of what becomes of it. */
+    /** Returns whether both gateways accepted a push with 202 because the consistency check is disabled. */
     boolean bothTakeUnchecked() {
         return !mode.checked() && request.pushes() && quorumgate.status() == 202 && pushgateway.status() == 202;
     }
@@ -47,12 +50,12 @@ public record Step(
         return pushgateway.status() == 200 || pushgateway.status() == 202;
     }
 
-    /** The path as it was sent. */
+    /** Returns the request path, without the query string and without decoding. */
     String rawPath() {
         return request.target().split("\\?", 2)[0];
     }
 
-    /** The path without percent signs, each character one byte. */
+    /** Returns the percent-decoded path, with one character per byte. */
     String decodedPath() {
         String raw = rawPath();
         ByteArrayOutputStream decoded = new ByteArrayOutputStream();
@@ -71,7 +74,7 @@ public record Step(
         return request.isProtobuf();
     }
 
-    /** The bodies of all pushes until here, each byte one character. */
+    /** Returns the bodies of all pushes up to and including this step, with one character per byte. */
     Stream<String> pushedTexts() {
         return requests().filter(Request::pushes).map(Request::plainBody);
     }

@@ -1,7 +1,8 @@
 /**
- * The same requests to a node and to the real Pushgateway: a seeded generator, a comparison of answers and of what scrapes show
- * after them, and one table of the differences that are meant, {@link dev.quorumgate.differential.KnownDifferences}. Behind
- * {@code scripts/differential} and {@code DifferentialTest}. Start at {@link dev.quorumgate.differential.Pair}.
+ * Differential testing against the real Pushgateway. Both gateways receive the same seeded random requests, and their
+ * responses and subsequent scrapes are compared. {@link dev.quorumgate.differential.KnownDifferences} lists the
+ * intentional differences. Used by {@code scripts/differential} and {@code DifferentialTest}. Start at
+ * {@link dev.quorumgate.differential.Pair}.
  */
 @NullMarked
 package dev.quorumgate.differential;

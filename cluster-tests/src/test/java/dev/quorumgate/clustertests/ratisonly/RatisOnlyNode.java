@@ -37,8 +37,8 @@ import org.apache.ratis.util.TimeDuration;
 import org.slf4j.LoggerFactory;
 
 /**
- * The smallest gateway on Ratis. It has the flags and paths that the stale-read tests use, and answers scrapes with the
- * linearizable reads of Ratis alone ({@code raft.server.read.option=LINEARIZABLE}).
+ * A minimal gateway built on Ratis. It supports the flags and paths that the stale-read tests use, and serves scrapes
+ * using only Ratis's built-in linearizable reads ({@code raft.server.read.option=LINEARIZABLE}).
  */
 public final class RatisOnlyNode {
     private static final long PATIENCE_SECONDS = 2;

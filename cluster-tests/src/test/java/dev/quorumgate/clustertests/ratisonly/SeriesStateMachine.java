@@ -7,7 +7,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
-/** The last value of each series, in memory; a restart replays the log. */
+/** A Ratis state machine that keeps the last value of each series in memory. A restart replays the log. */
 final class SeriesStateMachine extends BaseStateMachine {
     private final TreeMap<String, String> values = new TreeMap<>();
 

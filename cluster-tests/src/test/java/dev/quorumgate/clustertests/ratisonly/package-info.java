@@ -1,6 +1,6 @@
 /**
- * What the product would be if it trusted Ratis's own linearizable reads, to show that the tests for stale reads find some
- * there. Start at {@link dev.quorumgate.clustertests.ratisonly.RatisOnlyNode}.
+ * A control gateway that relies on Ratis's built-in linearizable reads, to show that the stale-read tests can detect
+ * stale reads. Start at {@link dev.quorumgate.clustertests.ratisonly.RatisOnlyNode}.
  */
 @NullMarked
 package dev.quorumgate.clustertests.ratisonly;

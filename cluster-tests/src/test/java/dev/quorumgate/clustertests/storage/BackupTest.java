@@ -28,14 +28,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a backup of a running cluster is of exactly one log index and costs no push, and a cluster restored from it serves what
- * the old one served, and never mixes with it.
+ * Goal: a backup of a running cluster captures exactly one log index and causes no push to fail. A restored cluster
+ * serves the same data as the original, and rejects the original's members.
  *
- * <p>Method: real nodes under load; the verbs of the CLI, as an operator would type them.
+ * <p>Method: run the backup CLI commands against real nodes under load.
  */
 @ClusterTest
 class BackupTest {
-    /** How often a backup is taken until a scrape has met the log index that it is of; before the last one nothing moves. */
+    /**
+     * The maximum number of backups taken to get one whose log index a scrape has also observed. The load is paused for
+     * the last attempt.
+     */
     private static final int ATTEMPTS = 6;
 
     @Tag("long")
@@ -121,7 +124,7 @@ class BackupTest {
         assertThat(cluster.awaitEqualStates().text()).isEqualTo(before.text());
         assertThat(third.gateway().push("/job/later", "later 1\n").status()).isEqualTo(200);
 
-        // The third member's old disk comes back.
+        // Put the third member's old data directory back.
         third.process().stop();
         Path restored = run.directory("backups").resolve("restored-n3");
         Files.move(third.storage(), restored);
@@ -130,7 +133,7 @@ class BackupTest {
         assertThat(third.process().awaitExit()).isEqualTo(1);
         assertThat(String.join("\n", third.log().lastLines(1))).contains("copied or restored from an earlier cluster");
 
-        // A second restore of a member that has begun to vote is not let in either: it has forgotten its vote.
+        // A member that is restored again after it has started voting is also rejected, because it has lost its vote.
         Directories.delete(third.storage());
         cluster.restore(third, Path.of(file));
         third.start();
@@ -200,7 +203,7 @@ class BackupTest {
     void backsUpANonVotingMember(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         Response before = filled(cluster);
-        Cli cli = cluster.cli(); // asks the member: who waits to be taken in knows no leader
+        Cli cli = cluster.cli(); // uses only n1: a joining node knows no leader
         ClusterNode coming = cluster.join("n2");
         coming.start();
         String spelled = coming.address().raft() + ":" + coming.address().adminPort();
@@ -217,7 +220,8 @@ class BackupTest {
                 .json();
 
         assertThat(saved.get("node").getAsString()).isEqualTo("n2");
-        // While a new member is slow to catch up, the leader appends a mark, whose time is part of the hash.
+        // While a new member is slow to catch up, the leader appends a barrier entry, whose timestamp is part of the
+        // hash.
         Response after = cluster.node("n1").gateway().scrapePushed();
         assertThat(after.text()).isEqualTo(before.text());
         assertThat(saved.get("hash").getAsString()).isEqualTo(after.header("Quorumgate-State-Hash"));
@@ -278,7 +282,7 @@ class BackupTest {
         return cluster.awaitEqualStates();
     }
 
-    /** The state hashes that scrapes of all nodes show, by log index. */
+    /** Continuously scrapes all nodes, and records the reported state hashes by log index. */
     private static final class HashesByIndex {
         private final Map<Long, String> hashes = new ConcurrentHashMap<>();
         private final AtomicBoolean ended = new AtomicBoolean();

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a node with a damaged or full disk never serves wrong data and never looks alive. It stops with a message about the
- * damage and the solution, and the others continue.
+ * Goal: a node with a corrupt or full disk never serves wrong data and never appears healthy. It exits with a message
+ * that gives the problem and the fix, and the other nodes continue.
  *
- * <p>Method: one byte of a log segment or snapshot is changed while the node is down. Or its disk, a small file system in
- * memory, is filled under load, or a directory is deleted.
+ * <p>Method: change one byte of a log segment or snapshot while the node is down, fill its disk (a small in-memory file
+ * system) under load, or delete a directory.
  */
 @ClusterTest
 class DamageTest {
@@ -49,7 +49,7 @@ class DamageTest {
         load.awaitMore(PUSHES);
         damaged.kill();
         Path segment = DamagedFiles.newest(damaged.storage(), "log_.*");
-        // In the first third: what follows the last entry is no damage but room for more.
+        // Corrupt the first third of the segment, because the bytes after the last entry are only preallocated space.
         DamagedFiles.changeByte(segment, 1000);
 
         damaged.start();
@@ -64,7 +64,10 @@ class DamageTest {
         scenario.endAndCheck();
     }
 
-    /** It would go on acknowledging pushes into files that are gone with its process. */
+    /**
+     * Without this check, the node would keep acknowledging pushes written to deleted files, which vanish when its
+     * process exits.
+     */
     @Test
     void aNodeStopsWhenItsDataDirectoryIsDeleted(TestRun run) throws Exception {
         ClusterNode node = startWithPushes(run, 1);
@@ -78,7 +81,9 @@ class DamageTest {
                 .contains("stopped: ", "was deleted while this node was running");
     }
 
-    /** Ratis takes such an entry for one that was not written to its end, and deletes it with all that follow. */
+    /**
+     * Ratis mistakes an entry with a corrupt length for a partial write, and deletes that entry and all later entries.
+     */
     @Test
     void aSingleNodeKeepsEntriesAfterADamagedLength(TestRun run) throws Exception {
         ClusterNode node = startWithPushes(run, 5);
@@ -231,12 +236,15 @@ class DamageTest {
         Path log =
                 DamagedFiles.newest(victim.storage().resolve("raft"), "log_.*").resolveSibling("");
 
-        // Ratis mostly stops without a log message. Of all its failures, this one looks most alive. A leader with a new
-        // entry may report the log first.
+        // Ratis usually stops without a log message, so this failure is the hardest to notice. A leader with a new
+        // entry may report the log failure first.
         loseAndFindAgain(log, Set.of(RAFT_STOPPED, LOG_FAILED), "Ra(tis|ft log)", victim, run, cluster);
     }
 
-    /** Files that are open stay usable; the node notices with the next one that it makes. */
+    /**
+     * Moves a directory away under load, asserts that the node exits, then restores the directory and restarts the
+     * node. Open files stay usable, so the node fails only when it creates a file.
+     */
     private static void loseAndFindAgain(
             Path directory, Set<Integer> exitCodes, String reason, ClusterNode victim, TestRun run, TestCluster cluster)
             throws Exception {

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Damage to the files of a node, as a disk may do it. */
+/** Helpers that inspect and corrupt a node's files, to simulate disk faults. */
 public final class DamagedFiles {
     private static final int LOG_HEADER_BYTES = 8;
 
     private DamagedFiles() {}
 
-    /** The file below a directory that was written last of those whose name matches. */
+    /** Returns the most recently modified file under a directory whose name matches the regular expression. */
     public static Path newest(Path directory, String name) throws IOException {
         return Directories.filesBelow(directory).stream()
                 .filter(file -> file.getFileName().toString().matches(name))
@@ -30,7 +30,7 @@ public final class DamagedFiles {
                 .orElseThrow();
     }
 
-    /** Turns a byte round; the second time the file is as it was. */
+    /** Inverts all bits of one byte. A second call restores the file. */
     public static void changeByte(Path file, long position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
@@ -40,7 +40,7 @@ public final class DamagedFiles {
         }
     }
 
-    /** Bit 0 is the lowest one of the byte. */
+    /** Flips one bit of the byte at the position. Bit 0 is the least significant. */
     static void flipBit(Path file, long position, int bit) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(position);
@@ -50,7 +50,7 @@ public final class DamagedFiles {
         }
     }
 
-    /** Turns all from a position on into zeros. */
+    /** Overwrites the file with zeros, from the given offset to the end. */
     static void zero(Path file, long from) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(from);
@@ -58,7 +58,10 @@ public final class DamagedFiles {
         }
     }
 
-    /** Where each entry of a log segment begins: with its length as a varint. A checksum of four bytes ends it. */
+    /**
+     * Returns the offset of each entry in a log segment. An entry starts with its length as a varint, and ends with a
+     * four-byte checksum.
+     */
     public static List<Long> entries(Path segment) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment)).position(LOG_HEADER_BYTES);
         List<Long> entries = new ArrayList<>();
@@ -77,7 +80,7 @@ public final class DamagedFiles {
         return entries;
     }
 
-    /** What the files below a directory hold. */
+    /** Returns the SHA-256 digest of each file under a directory. */
     static Map<Path, String> digests(Path directory) throws Exception {
         Map<Path, String> digests = new TreeMap<>();
         for (Path file : Directories.filesBelow(directory)) {

@@ -31,7 +31,7 @@ class FsyncTest {
     private static final String SHORT_TIMEOUT = "--push.timeout=2s";
     private static final Pattern RENAME = Pattern.compile("rename\\w*\\(.*?\"(.+?)\".*?\"(.+?)\".* = 0");
 
-    /** Our own temporary files. Ratis and RocksDB have their own rules. */
+    /** Matches Quorumgate's temporary files. Ratis and RocksDB follow their own sync rules. */
     private static final Pattern TEMPORARY = Pattern.compile(".*\\.(next|part|unfinished)");
 
     @Test

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: an election on a full disk loses no term and no vote, is not called healthy, and ends by itself when there is space.
+ * Goal: during an election on a full disk, nodes lose no term or vote, and report themselves unhealthy. The election
+ * completes without intervention once space is freed.
  *
  * <p>Method: three nodes share a small file system, which a thread keeps full while the leader is frozen.
  */
@@ -63,7 +64,7 @@ class FullDiskElectionTest {
         assertThat(cluster.awaitEqualStates().text()).contains("job=\"before\"", "job=\"after\"");
     }
 
-    /** Earlier versions left the files empty. */
+    /** Earlier versions could leave the vote file empty on a full disk. */
     @Test
     void membersThatHaveLostTheirVotesStartAgain(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the log may be on a separate disk. Method: a mounted file system at the directory {@code raft}, with the files of a new
- * disk.
+ * Goal: the Raft log can be on a separate disk.
+ *
+ * <p>Method: mount a file system at the {@code raft} directory, with the {@code lost+found} directory of a new disk.
  */
 @ClusterTest
 class LogDiskTest {

@@ -9,15 +9,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 
 /**
- * A segment of Ratis's log, as bytes: eight bytes of header, then entries, each as its length, itself and a CRC-32C of both,
- * then zeros.
+ * Edits the bytes of a Ratis log segment. A segment has an eight-byte header, entries, and zero padding. Each entry
+ * consists of a length, a payload, and a CRC-32C of both.
  */
 public final class LogSegment {
     private static final int HEADER_BYTES = 8;
 
     private LogSegment() {}
 
-    /** The segment with another last entry, which must be as long as that one. */
+    /** Returns a copy of the segment with its last entry modified. The entry's serialized size must not change. */
     public static byte[] withLastEntry(byte[] segment, UnaryOperator<LogEntryProto> change) throws IOException {
         int last = -1;
         for (int at = HEADER_BYTES;
@@ -40,7 +40,7 @@ public final class LogSegment {
         return changed;
     }
 
-    /** Of an entry and of the number before it that tells its size. */
+    /** Returns the length of the entry at an offset, including its size prefix but not its checksum. */
     private static int length(byte[] segment, int at) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(segment, at, segment.length - at);
         int size = in.readRawVarint32();

@@ -23,10 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a disk that gets full stops nothing that can go on. A minority of full disks fails no push; when too few members have
- * room, pushes are refused with 507 while scrapes and deletions go on; when there is room again, so do pushes, without a restart.
+ * Goal: a full disk blocks only the operations that need space. Full disks on a minority of members fail no push. When
+ * too few members have space, pushes are rejected with 507 while scrapes and deletions continue. Pushes resume without
+ * a restart once space is freed.
  *
- * <p>Method: nodes on small file systems in memory, which the test fills with a file and frees again.
+ * <p>Method: run nodes on small in-memory file systems, which the test fills with a file and frees again.
  */
 @ClusterTest
 class NoSpaceTest {
@@ -124,14 +125,14 @@ class NoSpaceTest {
             assertThat(scrape.text()).doesNotContain("job=\"deleted\"");
         }
         assertThat(cluster.cli().require("status").out()).contains("the disks of " + first + " (");
-        // Below that, the nodes keep running, because they write nothing any more, and stopping would cost the majority
-        // and the scrapes.
+        // With even less space, the nodes keep running: they no longer write, and exiting would lose the quorum and
+        // fail scrapes.
         disk(disks, first).free();
         disk(disks, first).fill();
         awaitAlarms(cluster, first, second);
         awaitRefusal(leader);
 
-        disk(disks, first).fillBut(NEARLY_FULL); // at the floor it would stop as soon as pushes are stored again
+        disk(disks, first).fillBut(NEARLY_FULL); // with less space, the node would exit once pushes resume
         disk(disks, second).free();
         awaitAlarms(cluster, first);
         awaitStored(second);
@@ -163,7 +164,7 @@ class NoSpaceTest {
                 .asString()
                 .contains("stopped: ", "are free on the disk of '" + full.storage(), "then start this node again");
         load.awaitMore(PUSHES);
-        disk(disks, full).fillBut(AT_THE_FLOOR); // what the node took itself is free now
+        disk(disks, full).fillBut(AT_THE_FLOOR); // the node freed some space on exit
         full.start();
         assertThat(full.process().awaitExit()).isEqualTo(CANNOT_START);
         disk(disks, full).free();
@@ -215,7 +216,7 @@ class NoSpaceTest {
         return Objects.requireNonNull(disks.get(node));
     }
 
-    /** Waits until exactly these nodes have the alarm. */
+    /** Waits until the NOSPACE alarm is raised for exactly the given nodes. */
     private static void awaitAlarms(TestCluster cluster, ClusterNode... full) {
         List<String> expected =
                 Arrays.stream(full).map(ClusterNode::name).sorted().toList();

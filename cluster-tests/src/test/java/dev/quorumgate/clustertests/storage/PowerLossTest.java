@@ -31,11 +31,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: if all members lose power at once, they restart without help, with every acknowledged push and every vote that
- * elected a leader.
+ * Goal: if all members lose power at once, they restart without intervention, and keep every acknowledged push and
+ * every vote that elected a leader.
  *
  * <p>Method: each node has a {@link LoopDisk}. Each round pushes to its own groups, so that no later push can hide a
- * loss. {@code -Dpower.seed} varies the moments of the cuts.
+ * loss. {@code -Dpower.seed} varies the timing of the power cuts.
  */
 @Tag("long")
 @ClusterTest
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PowerLossTest {
     private static final int ROUNDS = 3;
 
-    /** Makes snapshots and elections last long enough for a cut to fall between their steps. */
+    /** Slows down snapshots and elections enough for a power cut to fall between their steps. */
     private static final Duration SYNC_LATENCY = Duration.ofMillis(40);
 
     @ParameterizedTest(name = "{0} nodes")
@@ -64,7 +64,7 @@ class PowerLossTest {
         site.scenario.endAndCheck();
     }
 
-    /** The control, which shows that the method detects a missing sync. */
+    /** Serves as a negative control: shows that the simulated power loss exposes a missing fsync. */
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
     void losesPushesWithoutFsync(int nodes, TestRun run) throws Exception {

@@ -31,10 +31,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: an upgrade from log format 7 to 10 fails no request, counts each once, and ends in the newest format.
+ * Goal: a rolling upgrade from any of the log formats 7 to 10 fails no request, applies each request exactly once, and
+ * ends in the newest format.
  *
- * <p>Method: a client for each kind of write sends to all nodes in turn, and never retries. Like a load balancer, the
- * test takes a node out of service before it stops it.
+ * <p>Method: one client per kind of write sends requests round-robin to all nodes, and never retries. Like a load
+ * balancer, the test takes each node out of service before stopping it.
  */
 @Tag("long")
 @ClusterTest
@@ -73,7 +74,7 @@ class RollingUpgradeTest {
         Client deltas = client((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
         Client cumulatives = client((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
 
-        // These are added up before format 9, and are a level from then on.
+        // These deltas are aggregated before format 9, and are a last-value metric from then on.
         Client ofAHost = client(deltasInARow("system_cpu_time", start));
 
         for (ClusterNode node : cluster.all()) {
@@ -82,7 +83,7 @@ class RollingUpgradeTest {
             ClusterNode upgraded = restart(cluster, node, Program.QUORUMGATE);
             inService = cluster.all();
             awaitMoreRequests();
-            // So both versions lead members of the other one.
+            // Transfer leadership, so that each version leads followers of the other version.
             cluster.cli().require("leader", "transfer", upgraded.name());
             awaitMoreRequests();
             cluster.cli().require("verify");
@@ -100,7 +101,7 @@ class RollingUpgradeTest {
         assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.count() % 256);
         assertThat(scrape.valueOf("delta_total")).isEqualTo(deltas.count());
         assertThat(scrape.valueOf("cumulative_total")).isEqualTo(cumulatives.count());
-        // Format 7 knows no processes, so the next one begins its level again.
+        // Format 7 does not track processes, so the next format resets this metric.
         if (!revision.equals(LAST_OF_FORMAT_7)) {
             assertThat(scrape.valueOf("system_cpu_time_total")).isEqualTo(ofAHost.count());
         }
@@ -139,7 +140,7 @@ class RollingUpgradeTest {
 
         for (ClusterNode node : cluster.all()) {
             ClusterNode upgraded = restart(cluster, node, Program.QUORUMGATE);
-            // The old members know neither parameter, so the new ones must not store them yet.
+            // The old members support neither parameter, so the upgraded members must not store them yet.
             ping(upgraded, "db-2?host=rack-7&run_labels=build");
             assertNextInterval(cluster, 3600);
         }
@@ -149,7 +150,7 @@ class RollingUpgradeTest {
         ping(cluster.node("n2"), "db-2?expected_every=10m");
         assertNextInterval(cluster, 600);
         ping(cluster.node("n2"), "db-2?expected_every=1d");
-        assertNextInterval(cluster, 3600); // that of db-1, which has not pinged since the upgrade
+        assertNextInterval(cluster, 3600); // the interval of db-1, which has not pinged since the upgrade
         cluster.cli().require("verify");
     }
 
@@ -197,7 +198,7 @@ class RollingUpgradeTest {
                 .startsWith("OK");
     }
 
-    /** A job shows the schedule of the check that is due first. */
+    /** Asserts the job's schedule interval on every node. A job reports the schedule of the check that is due first. */
     private static void assertNextInterval(TestCluster cluster, int seconds) throws Exception {
         cluster.awaitEqualStates();
         for (ClusterNode node : cluster.all()) {
@@ -236,7 +237,10 @@ class RollingUpgradeTest {
                 "/v1/metrics", "application/json", EXPORT.formatted(name, temporality, value, startNanos, nowNanos()));
     }
 
-    /** Each delta starts where the previous one has ended, as those of one process do. */
+    /**
+     * Returns a request that exports contiguous deltas, as a single process does: each starts when the previous delta
+     * ended.
+     */
     private static Request deltasInARow(String name, long startNanos) {
         long[] end = {startNanos};
         return (gateway, n) -> {
@@ -286,7 +290,7 @@ class RollingUpgradeTest {
                     "more requests are acknowledged",
                     () -> client.count() >= goal || client.task().isDone());
             if (client.task().isDone()) {
-                client.task().get(); // throws its failure
+                client.task().get(); // rethrows the client's failure
             }
         }
     }

@@ -19,7 +19,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: nodes take backups by themselves, and a wiped job comes back from one. Method: real nodes that share a directory. */
+/**
+ * Goal: nodes take backups on a schedule, and a deleted job can be restored from a backup.
+ *
+ * <p>Method: real nodes share a backup directory.
+ */
 @ClusterTest
 class ScheduledBackupTest {
     @Tag("long")
@@ -103,7 +107,7 @@ class ScheduledBackupTest {
         assertThat(failed).isDirectoryContaining("glob:**.part").isDirectoryNotContaining("glob:**.qgb");
     }
 
-    /** Runs the script of the manual, with a directory in place of the bucket. */
+    /** Runs the manual's backup upload script, with a directory in place of the S3 bucket. */
     private static Shell.Result upload(ClusterNode node, Path bucket) throws Exception {
         String script = Files.readString(Build.root().resolve("docs/operating/backups.md"))
                 .split("```bash\n", 2)[1]

@@ -28,11 +28,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a node that was away for longer than the log of the others reaches back gets their state as a snapshot, and is then
- * equal to them. Taking a snapshot does not delay clients.
+ * Goal: a node that needs log entries that its peers have purged receives a snapshot, and then has the same state as
+ * its peers. Taking a snapshot does not delay clients.
  *
- * <p>Method: snapshots after few entries and small log segments, so that the others have deleted the log that the node would
- * need; its own log line proves that it was a snapshot that brought it up.
+ * <p>Method: frequent snapshots and small log segments make the peers purge the entries that the node needs. A message
+ * that the node logs proves that it installed a snapshot.
  */
 @ClusterTest
 @Isolated("a node must catch up while the load goes on")
@@ -81,7 +81,10 @@ class SnapshotTest {
         assertRestartsAsItIs(late, cluster);
     }
 
-    /** A power failure must not find the old snapshots and the log deleted, and the new snapshot only in the page cache. */
+    /**
+     * The old snapshots and the log must not be deleted while the new snapshot is only in the page cache, where a power
+     * failure would lose it.
+     */
     @Test
     void aReceivedSnapshotIsOnDiskBeforeItReplacesTheOthers(TestRun run) throws Exception {
         assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
@@ -144,7 +147,7 @@ class SnapshotTest {
         assertRestartsAsItIs(away, cluster);
     }
 
-    /** Many snapshots are taken while one is on its way; each would replace the one before but one. */
+    /** The leader takes many snapshots during the transfer, and normally retains only the latest two. */
     @Tag("long")
     @Test
     void finishesOverASlowNetworkDuringPushes(TestRun run) throws Exception {
@@ -192,7 +195,7 @@ class SnapshotTest {
 
         assertThat(node.gateway().scrapePushed().text()).contains("job=\"meanwhile\"} 2");
         assertThat(isWritingSnapshot(node)).isTrue();
-        node.kill(); // a stop would wait for the snapshot
+        node.kill(); // a graceful shutdown would wait for the snapshot
     }
 
     private static boolean isWritingSnapshot(ClusterNode node) throws IOException {
@@ -202,7 +205,7 @@ class SnapshotTest {
         }
     }
 
-    /** Text that RocksDB cannot compress. */
+    /** Returns random text, which RocksDB cannot compress. */
     private static String random(int length) {
         return new Random(1)
                 .ints(length, 'a', 'z' + 1)
@@ -210,7 +213,10 @@ class SnapshotTest {
                 .toString();
     }
 
-    /** Ratis deletes the whole log if a snapshot is newer. The node must not treat that as a lost log. */
+    /**
+     * Ratis deletes the whole log when it installs a newer snapshot. The node must not mistake the missing log for data
+     * loss.
+     */
     @Tag("long")
     @Test
     void restartsWithOnlyTheSnapshotFromTheLeader(TestRun run) throws Exception {
@@ -236,7 +242,7 @@ class SnapshotTest {
         assertRestartsAsItIs(away, cluster);
     }
 
-    /** A restart must also begin with the installed snapshot. */
+    /** Asserts that the node restarts from its installed snapshot, and needs no new snapshot from the leader. */
     private static void assertRestartsAsItIs(ClusterNode node, TestCluster cluster) throws Exception {
         node.kill();
         node.start();
@@ -250,14 +256,17 @@ class SnapshotTest {
         return (long) node.gateway().nodeMetrics().valueOf("quorumgate_raft_applied_index");
     }
 
-    /** Waits until none of the nodes has the log before {@code index} any more. */
+    /** Waits until all given nodes have purged their logs up to and including {@code index}. */
     private static void awaitLogBegins(List<ClusterNode> nodes, long index) {
         for (ClusterNode node : nodes) {
             Waiting.until(node + " has deleted its log up to " + index, () -> firstLogIndex(node.storage()) > index);
         }
     }
 
-    /** From the names of Ratis's segment files, {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
+    /**
+     * Returns the first log index, or 0 if there is no log. The index comes from Ratis's segment file names,
+     * {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}.
+     */
     private static long firstLogIndex(Path storage) throws IOException {
         return Directories.filesBelow(storage.resolve("raft")).stream()
                 .map(file -> file.getFileName().toString())

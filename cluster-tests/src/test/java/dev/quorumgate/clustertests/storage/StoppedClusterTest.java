@@ -26,10 +26,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the members that c7911ca1 stopped for good, with a series that contradicts the key of its total, start and serve.
+ * Goal: a cluster that halted permanently under revision c7911ca1 starts and serves again. The cause was a series whose
+ * labels contradict its total's grouping key.
  *
- * <p>Method: their data directories, from {@code record-stopped}, at the recorded addresses. The snapshot of n3 already differs from the others
- * in the times of one group and in one total, because the members decided one push differently.
+ * <p>Method: start the data directories from {@code record-stopped} at the recorded addresses. The snapshot of n3
+ * already differs from its peers in one group's timestamps and in one total, because the members disagreed on the
+ * outcome of one push.
  */
 @ClusterTest
 class StoppedClusterTest {
@@ -72,7 +74,10 @@ class StoppedClusterTest {
         return all.iterator().next();
     }
 
-    /** Fails if a series occurs twice. */
+    /**
+     * Returns a scrape's samples, except for the series on which the recorded members diverge. Fails if a series occurs
+     * twice.
+     */
     private static Map<String, Double> values(String scrape) {
         Map<String, Double> values = new TreeMap<>(Exposition.parse(scrape).samples());
         values.keySet().removeIf(series -> series.startsWith("push_") && series.endsWith("{instance=\"\",job=\"b\"}"));

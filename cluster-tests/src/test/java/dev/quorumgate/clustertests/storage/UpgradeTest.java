@@ -42,21 +42,21 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
 /**
- * Goal: an upgrade needs only a restart. A downgrade that cannot work destroys nothing; the node reports what is too new and
- * stops.
+ * Goal: an upgrade needs only a restart. An unsupported downgrade destroys no data: the node reports which format is
+ * too new, and exits.
  *
- * <p>Method: data directories of earlier versions, from the test resources of the module {@code node}, are started unchanged,
- * and with a higher format number.
+ * <p>Method: start nodes on data directories of earlier versions, from the {@code node} module's test resources, both
+ * unchanged and with a raised format number.
  */
 @ClusterTest
 class UpgradeTest {
     private static final int CANNOT_START = 1;
     private static final int CANNOT_APPLY = 10;
     private static final Path FORMATS = Build.root().resolve("node/src/test/resources/formats");
-    /** The first revision whose data and clients later ones promise to serve. */
+    /** The oldest revision whose data and clients later versions must support. */
     private static final String FIRST_PROMISED = "c496888";
 
-    /** The second such revision. It has rules, but does not bound the work of an entry. */
+    /** The second-oldest supported revision. It has rules, but does not limit the work per log entry. */
     private static final String FIRST_WITH_RULES = "bec091d";
 
     private static final int PUSHES_EACH_PHASE = 60;
@@ -81,13 +81,16 @@ class UpgradeTest {
         opensTheDataOfAnEarlierVersion(versions().get(0), run);
     }
 
-    /** {@code PreviousFormatsTest} replays the entries and loads the stores of all these versions more quickly. */
+    /**
+     * {@code PreviousFormatsTest} is a faster test that replays the log entries and loads the stores of all recorded
+     * versions.
+     */
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("versions")
     void opensTheDataOfAnEarlierVersion(Path version, TestRun run) throws Exception {
         Path data = unpacked(version, run);
-        // A running node records the newest format at once, which changes the hash.
+        // Check the hash offline: a running node immediately records the newest log format, which changes the hash.
         try (RecoverySources directory = RecoverySources.take(List.of(data))) {
             assertThat("%016x".formatted(directory.plan().best().contents().hash()))
                     .isEqualTo(
@@ -154,7 +157,7 @@ class UpgradeTest {
         assertRefuses(node, "'" + identity + "' has format 99", "upgrade it, the data is intact");
     }
 
-    /** Recorded at these addresses, below those that tests are given. */
+    /** The members use the ports from the recorded data directories, which are below the range allocated to tests. */
     @Tag("long")
     @Test
     void keepsTheMembersOfAnEarlierVersion(TestRun run) throws Exception {
@@ -209,7 +212,7 @@ class UpgradeTest {
             assertThat(rules.exitCode() == 0)
                     .as("%s", rules)
                     .isEqualTo(--oldNodes == 0 || revision.equals(FIRST_WITH_RULES));
-            // The new fields of a deletion must have no effect while an old node applies it, too.
+            // The new fields of a delete command must have no effect while an old node also applies the command.
             assertThat(upgraded.gateway().push("/job/gone", "gone 1\n").status())
                     .isEqualTo(200);
             assertThat(upgraded.gateway()
@@ -219,7 +222,7 @@ class UpgradeTest {
         }
         assertThat(balancer.push("/job/none", "").status()).isEqualTo(429);
         load.awaitMore(PUSHES_EACH_PHASE);
-        // What the older version refuses is taken once all members know better.
+        // Pushes that the older version rejects are accepted once all members are upgraded.
         assertThat(balancer.push("/job/one", "stated 1\n").status()).isEqualTo(200);
         assertThat(balancer.push("/job/two", "# TYPE stated gauge\nstated 2\n").status())
                 .isEqualTo(200);
@@ -232,7 +235,7 @@ class UpgradeTest {
         scenario.endAndCheck();
     }
 
-    /** Such a member takes pushes, so the voters must not begin a format at which it would stop. */
+    /** A non-voter accepts pushes, so the voters must not switch to a log format that would make the non-voter exit. */
     @Tag("long")
     @Test
     void aNonVoterOfTheOldVersionKeepsWorking(TestRun run) throws Exception {
@@ -259,7 +262,7 @@ class UpgradeTest {
             assertThat(nonVoter.gateway().scrapePushed().text()).contains("job=\"j\"} " + i + "\n");
         }
 
-        // The old member could not apply these.
+        // The old member could not apply these commands.
         assertThat(voter.gateway().get("/ping/job/j/1").status()).isEqualTo(503);
         assertThat(voter.gateway().push("/job/j", "m one\n").status()).isEqualTo(400);
         assertThat(Cli.of(run, List.of(voter.address().admin()))
@@ -269,7 +272,7 @@ class UpgradeTest {
         assertThat(nonVoter.gateway().push("/job/j", "m 1\n").status()).isEqualTo(200);
     }
 
-    /** A member of a cluster of three, at the addresses of the recorded one. */
+    /** A member of the recorded three-node cluster, at its original addresses. */
     private record Member(NodeProcess process, Gateway gateway) {
         static Member of(TestRun run, int number, Path storage) {
             String members = Stream.of(1, 2, 3)
@@ -324,7 +327,10 @@ class UpgradeTest {
         }
     }
 
-    /** The format is the first field of an entry: its tag, and a number below 128. */
+    /**
+     * Returns a copy of the entry with an unsupported log format. The format is the entry's first field: a tag byte and
+     * a number below 128.
+     */
     private static LogEntryProto ofANewerFormat(LogEntryProto entry) {
         StateMachineLogEntryProto command = entry.getStateMachineLogEntry();
         byte[] data = command.getLogData().toByteArray();
@@ -334,7 +340,10 @@ class UpgradeTest {
                 .build();
     }
 
-    /** Without its checksum, which it has at the end: the version before had none. */
+    /**
+     * Sets a snapshot's store format to an unsupported version. Drops the metadata record's trailing checksum, which
+     * the previous version did not write.
+     */
     private static void raiseFormat(Path snapshot) throws Exception {
         RocksDB.loadLibrary();
         try (Options options = new Options();

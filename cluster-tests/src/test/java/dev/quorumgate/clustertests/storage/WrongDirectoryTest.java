@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a node whose data directory lost a part, or is an old one, does not cost the cluster an acknowledged push.
+ * Goal: a node with an incomplete or outdated data directory does not make the cluster lose an acknowledged push.
  *
- * <p>Method: parts of real directories are moved away between a stop and a start, and directories are exchanged.
+ * <p>Method: while a node is stopped, move files out of its data directory, or swap the whole directory.
  */
 @ClusterTest
 class WrongDirectoryTest {
@@ -31,7 +31,7 @@ class WrongDirectoryTest {
         TestCluster cluster = run.cluster().start();
         push(cluster.leader(), "before");
         ClusterNode node = cluster.followers().get(0);
-        assertThat(node.process().stop()).isZero(); // with a snapshot
+        assertThat(node.process().stop()).isZero(); // takes a snapshot
         Path raft = node.storage().resolve("raft");
         Path group = list(raft, "").get(0);
 
@@ -80,7 +80,7 @@ class WrongDirectoryTest {
                 "Put back the data directory that 'n1' last used",
                 "quorumgate member replace n1");
 
-        // When no other member runs, the old directory may start; its cluster has another id.
+        // If no other member is running, the node may start on the old directory, which has a different cluster ID.
         stop(List.of(second));
         first.start();
         cluster.node("n3").start();
@@ -119,7 +119,7 @@ class WrongDirectoryTest {
         }
     }
 
-    /** Moves files away, starts the node, and puts them back. */
+    /** Moves the given files away, asserts that the node fails to start, and puts the files back. */
     private static void assertRefusesWithout(List<Path> parts, ClusterNode node, String words) throws Exception {
         assertThat(parts).isNotEmpty();
         Path away = Files.createTempDirectory(node.storage().getParent(), "away");

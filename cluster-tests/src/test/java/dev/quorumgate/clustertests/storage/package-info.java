@@ -1,4 +1,4 @@
-/** The data directory: snapshots, backups, upgrades, and disks that are damaged or full. */
+/** Cluster tests for the data directory: snapshots, backups, upgrades, and corrupt or full disks. */
 @NullMarked
 package dev.quorumgate.clustertests.storage;
 

@@ -3,12 +3,12 @@ package dev.quorumgate.differential.random;
 import java.util.List;
 import java.util.Random;
 
-/** Everything random of one sequence, by its seed. */
+/** The seeded source of all random choices for one request sequence. */
 public final class Chance {
     private final Random random;
 
     public Chance(long seed) {
-        // Seeds in a row would begin alike.
+        // Scramble the seed, because consecutive seeds would produce similar first values.
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     }
 
@@ -16,7 +16,7 @@ public final class Chance {
         return random.nextInt(many) == 0;
     }
 
-    /** From 0 on, below {@code bound}. */
+    /** Returns a random integer from 0 (inclusive) to {@code bound} (exclusive). */
     public int below(int bound) {
         return random.nextInt(bound);
     }

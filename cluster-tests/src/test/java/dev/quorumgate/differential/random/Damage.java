@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What goes wrong with bodies on their way, and what people write who have not read the format. */
+/** Mutates request bodies to simulate corruption in transit and common text format errors. */
 final class Damage {
     private static final List<String> LINES = List.of(
             "m 1",
@@ -115,12 +115,12 @@ final class Damage {
         this.chance = chance;
     }
 
-    /** A line or two that nearly are, or are not, of the text format. */
+    /** Returns a random text format snippet that is invalid or borderline. */
     String line() {
         return chance.of(LINES);
     }
 
-    /** A body with one thing about it changed. */
+    /** Returns the body with one random mutation. */
     ByteString of(ByteString body) {
         if (body.isEmpty()) {
             return bytes(line());

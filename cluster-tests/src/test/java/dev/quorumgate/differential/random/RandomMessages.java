@@ -20,7 +20,7 @@ import dev.quorumgate.proto.client.Untyped;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bodies in delimited protobuf: all types, native histograms, and now and then something that does not fit. */
+/** Generates delimited protobuf bodies with all metric types, native histograms, and occasional invalid content. */
 final class RandomMessages {
     private static final int FAMILIES_MAX = 3;
     private static final int UNKNOWN_FIELD = 99;
@@ -179,7 +179,10 @@ final class RandomMessages {
         return histogram.build();
     }
 
-    /** One that is right in most cases: what the Pushgateway takes unseen, Quorumgate checks. */
+    /**
+     * Returns a native histogram that is occasionally invalid, because Quorumgate validates native histograms and the
+     * Pushgateway does not.
+     */
     private Histogram nativeHistogram() {
         boolean wrong = chance.oneIn(10);
         Histogram.Builder histogram = Histogram.newBuilder().setSchema(chance.below(12) - 3 - (wrong ? 4 : 0));

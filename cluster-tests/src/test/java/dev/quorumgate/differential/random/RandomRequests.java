@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.xerial.snappy.SnappyFramedOutputStream;
 
-/** The sequence of requests that a seed makes. */
+/** Generates a reproducible sequence of random requests from a seed. */
 public final class RandomRequests {
     private static final int LENGTH_MAX = 20;
     private static final String PROTOBUF =
@@ -74,7 +74,7 @@ public final class RandomRequests {
         return requests;
     }
 
-    /** What shows all that was pushed, also what the text does not tell. */
+    /** Returns a request for a protobuf scrape, which also exposes pushed data that the text format omits. */
     static Request scrapeOfMessages() {
         return Request.of("GET", "/metrics?collect[]=pushed", "Accept: " + PROTOBUF);
     }

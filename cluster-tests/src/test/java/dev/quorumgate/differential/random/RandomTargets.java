@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 
-/** Request targets: mostly of a few groups, so that they meet, in all their spellings; and odd ones. */
+/**
+ * Generates HTTP request targets. Most address a few groups in various encodings, so that requests interact. The rest
+ * are unusual or malformed.
+ */
 final class RandomTargets {
     private static final int LABELS_MAX = 3;
     private static final List<String> NAMES = List.of("instance", "x", "y", "x", "instance", "le", "quantile", "job");
@@ -123,12 +126,11 @@ final class RandomTargets {
         this.chance = chance;
     }
 
-    /** A path that is no group's, or is spelled in an odd way. */
+    /** Returns a path that does not address a group, or is not in canonical form. */
     String other() {
         return chance.of(OTHER_TARGETS);
     }
 
-    /** The path of a group. */
     String group() {
         boolean odd = chance.oneIn(4);
         StringBuilder target = new StringBuilder("/metrics");
@@ -162,13 +164,16 @@ final class RandomTargets {
         }
     }
 
-    /** Of a text, padded or not; in the way that clients write an empty one. */
+    /**
+     * Encodes a value as URL-safe base64, randomly with or without padding. An empty value becomes padding only, as
+     * clients send it.
+     */
     private String base64(String value) {
         String padded = Base64.getUrlEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
         return value.isEmpty() ? chance.of("=", "==") : chance.oneIn(2) ? padded : padded.replace("=", "");
     }
 
-    /** With a slash too many, another case, or a step up or down. */
+    /** Inserts an extra slash or a dot segment, possibly percent-encoded, at a random position in the path. */
     private String deformed(String target) {
         int slash = target.indexOf('/', chance.below(target.length()));
         if (slash < 0) {

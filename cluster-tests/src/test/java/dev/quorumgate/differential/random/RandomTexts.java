@@ -3,7 +3,10 @@ package dev.quorumgate.differential.random;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bodies in the text format: by its grammar, with the rare forms that are allowed, over few names so that groups conflict. */
+/**
+ * Generates text format bodies from the grammar, including rare but valid forms. Uses few metric names, so that groups
+ * conflict.
+ */
 final class RandomTexts {
     private static final int FAMILIES_MAX = 4;
     private static final int SAMPLES_MAX = 3;
@@ -78,7 +81,7 @@ final class RandomTexts {
         this.chance = chance;
     }
 
-    /** One that is right in most cases. */
+    /** Returns a random body, which is usually valid. */
     String body() {
         StringBuilder body = new StringBuilder();
         int families = chance.oneIn(20) ? 0 : 1 + chance.below(FAMILIES_MAX);
@@ -150,7 +153,7 @@ final class RandomTexts {
         body.append('\n');
     }
 
-    /** A summary or a histogram, more or less whole. */
+    /** Appends the samples of a summary or histogram, occasionally omitting some. */
     private void parts(StringBuilder body, String name, String part, String suffix, int number) {
         String other = number == 0 || chance.oneIn(20) ? "" : "x=\"" + number + "\"";
         int buckets = chance.below(4);

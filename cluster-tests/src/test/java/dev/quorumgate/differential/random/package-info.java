@@ -1,4 +1,7 @@
-/** The requests that a seed makes. Start at {@link dev.quorumgate.differential.random.RandomRequests}. */
+/**
+ * Seeded random request generators for differential testing. Start at
+ * {@link dev.quorumgate.differential.random.RandomRequests}.
+ */
 @NullMarked
 package dev.quorumgate.differential.random;
 
