@@ -61,7 +61,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The allowed dependencies between packages. A wider rule changes the architecture, so explain it. */
+/**
+ * Enforces the allowed dependencies between packages. Relaxing a rule changes the architecture, and needs a
+ * justification.
+ */
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -76,7 +79,10 @@ class ArchitectureTest {
 
     private static final String[] STATE_MACHINE = ours("state", "metrics.model", "metrics.sum", "common.tree");
 
-    /** These return a consistent view, a plain value, or a preview of the rules. */
+    /**
+     * The state factories that any package may call, because each returns a consistent state view, a plain value, or a
+     * preview of the rules.
+     */
     private static final Set<String> BUILDERS_FOR_READERS = Set.of(
             "StateView.at",
             "StateView.permitted",
@@ -107,7 +113,10 @@ class ArchitectureTest {
         }
     }
 
-    /** A package and the one above it count as two. The generated templates belong to the package of their data. */
+    /**
+     * A subpackage and its parent count as separate packages. The generated templates count as part of the package of
+     * their view models.
+     */
     @Test
     void packagesFormNoCircle() {
         SliceAssignment byPackage = new SliceAssignment() {
@@ -127,8 +136,8 @@ class ArchitectureTest {
     }
 
     /**
-     * The parts of a view have public constructors, and methods that return a changed copy, only because other packages
-     * build views. A part that is changed elsewhere would not fit the hash and the indexes of its view.
+     * The components of a state view have public constructors and copy methods only because views are built in other
+     * packages. A component changed anywhere else would not match the view's hash and indexes.
      */
     @Test
     void onlyTheStateMachineAndTheStoreBuildThePartsOfAView() {
@@ -181,7 +190,7 @@ class ArchitectureTest {
         }
     }
 
-    /** Jazzer finds the inputs of a test by its package, and runs without them if they are elsewhere. */
+    /** Jazzer locates a fuzz test's inputs by package, and silently ignores misplaced inputs. */
     @Test
     void theInputsOfAFuzzTestAreInItsPackage() throws IOException {
         Path resources = Path.of("src/test/resources");
@@ -219,7 +228,9 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** RE2J has its own tables of Unicode, so a pattern matches alike on every Java version. */
+    /**
+     * RE2J is allowed because it bundles its Unicode tables, so a pattern matches identically on every Java version.
+     */
     @Test
     void theStateMachineUsesNoLibraryButRe2jAndProtobuf() {
         classes()
@@ -244,7 +255,10 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** The health watch reads the table while the disk hangs, and both Ratis and a logger may wait for the disk. */
+    /**
+     * The health monitor must be able to read member reports while the disk hangs, and both Ratis and a logger may
+     * block on the disk.
+     */
     @Test
     void theMemberTableNeitherLogsNorCallsRaft() {
         noClasses()
@@ -267,7 +281,10 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Whatever could answer a request before Javalin, or beside it, is a handler of Jetty, a filter or a servlet. Ours only pass requests on. */
+    /**
+     * Only a Jetty handler, a filter or a servlet could respond without going through Javalin. The allowed handlers
+     * only pass requests on.
+     */
     @Test
     void everyRouteIsKnownToJavalin() {
         classes()
@@ -304,7 +321,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** A second caller would be a second copy of the life of a push, with checks of its own. */
+    /** A second caller of {@code PushCommands} would duplicate the push path, with separate validation. */
     @Test
     void onlyThePushServiceTurnsABodyIntoACommand() {
         noClasses()
@@ -315,7 +332,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** A port with its own way to the log or the state machine would have its own checks and audit lines. */
+    /** An API with direct access to the log or the state machine would need separate validation and audit logging. */
     @Test
     void thePortsRunNoCommandsThemselves() {
         noClasses()
@@ -384,7 +401,10 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** A wrapper that forgets to forward a method with an empty default compiles, and loses the call. */
+    /**
+     * If an interface had an empty default method, a wrapper that failed to forward the method would compile, and
+     * silently drop the call.
+     */
     @Test
     void defaultMethodsOnlyCallOtherMethodsOfTheirInterface() {
         List<String> standIns = CLASSES.stream()

@@ -5,27 +5,30 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports for servers that need to know theirs before they listen. They are below those that the system assigns itself:
- * one of these could be taken by another test before the server begins.
+ * Allocates ports for servers that must know their port before they bind. The ports are below the ephemeral range,
+ * because another test could get an ephemeral port before the server starts.
  */
 public final class FreePorts {
     private static final int LOWEST = 12_000;
     private static final int COUNT = 20_000;
 
-    /** Tests in another JVM begin at another place. */
+    /**
+     * The next port offset. It starts at a value derived from the process ID, so that parallel JVMs try different
+     * ports.
+     */
     private static final AtomicInteger next =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 331 % COUNT));
 
     private FreePorts() {}
 
-    /** One that nobody listens on, and that nobody in this JVM was given before. */
+    /** Returns a free port that has not yet been allocated in this JVM. */
     public static int take() {
         for (int tried = 0; tried < COUNT; tried++) {
             int port = LOWEST + Math.floorMod(next.getAndIncrement(), COUNT);
             try (ServerSocket probe = new ServerSocket(port)) {
                 return probe.getLocalPort();
             } catch (IOException e) {
-                // taken
+                // The port is in use, so try the next port.
             }
         }
         throw new IllegalStateException("no free port from " + LOWEST + " on");

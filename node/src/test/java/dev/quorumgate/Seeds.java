@@ -1,10 +1,10 @@
 package dev.quorumgate;
 
-/** The number of seeds of a property test. */
+/** Chooses how many random seeds a property test runs. */
 public final class Seeds {
     private Seeds() {}
 
-    /** Returns the second number if the long tests are included. */
+    /** Returns the full seed count if the long tests are included, and the quick count otherwise. */
     public static int count(int quick, int all) {
         return "".equals(System.getProperty("tests.excluded")) ? all : quick;
     }

@@ -69,7 +69,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: the admin port answers as {@code admin.proto} says. Method: calls to a whole node, a cluster of its own. */
+/**
+ * Goal: the admin service behaves as {@code admin.proto} specifies.
+ *
+ * <p>Method: send RPCs to a complete single-node cluster.
+ */
 @Tag("slow")
 class AdminServiceTest {
     @TempDir
@@ -217,7 +221,7 @@ class AdminServiceTest {
         return command(line, 0);
     }
 
-    /** The output of a command, with its messages. */
+    /** Runs a CLI command, asserts its exit code, and returns the lines of stdout and stderr. */
     private static List<String> command(String line, int expectedCode) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
@@ -349,7 +353,7 @@ class AdminServiceTest {
         return Label.newBuilder().setName(name).setValue(value).build();
     }
 
-    /** Without a deadline, which the node then gives. */
+    /** Returns a stub without a deadline, so that the node applies its default deadline. */
     private static AdminServiceGrpc.AdminServiceBlockingStub admin() {
         return AdminServiceGrpc.newBlockingStub(channel);
     }

@@ -48,8 +48,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: a request has the same effect and the same audit line on the web port and on the admin port, and its statuses and exit codes stay as
- * they are. Method: each case runs once over HTTP and once on the command line, from the same state.
+ * Goal: an operation has the same effect and audit log line on the HTTP port and the admin port, and its status codes
+ * and exit codes remain stable.
+ *
+ * <p>Method: run each case once over HTTP and once through the CLI, from the same state.
  */
 class BothPortsTest {
     private static TestServer server;
@@ -59,7 +61,7 @@ class BothPortsTest {
     private static int port;
     private static volatile Status.Code lastCode = Status.Code.UNKNOWN;
 
-    /** A request in the forms of both ports. */
+    /** An operation, expressed both as an HTTP request and as a CLI command. */
     enum Request {
         GROUPS("DELETE /api/v2/groups?match=job=%22a%22", "group delete --match {job=\"a\"} --yes"),
         GROUPS_DRY(
@@ -115,7 +117,7 @@ class BothPortsTest {
         REJECTING
     }
 
-    /** The audit lines of a request, and the number of series after it. */
+    /** The audit log lines that a request wrote, and the number of series stored afterwards. */
     private record Effect(String audit, long series) {}
 
     @BeforeAll
@@ -317,7 +319,7 @@ class BothPortsTest {
         return String.join(" ", fields.values());
     }
 
-    /** Returns the output of a command, with its messages. */
+    /** Runs a CLI command, asserts its exit code, and returns its stdout and stderr. */
     private static String command(String line, int expectedCode) {
         lastCode = Status.Code.UNKNOWN;
         StringWriter text = new StringWriter();

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: {@code job list} has each fact of {@code /api/v2/jobs}, and the fields that it has always had. */
+/**
+ * Goal: the output of {@code job list} includes every field of {@code /api/v2/jobs}, and keeps its existing fields for
+ * compatibility.
+ */
 @Tag("slow")
 class JobCommandTest {
     private final JobScene scene;
@@ -61,7 +64,7 @@ class JobCommandTest {
                 .contains("\"rule\":1,\"grace_origin\":\"default\"");
     }
 
-    /** This fails if the API gets a field whose name the command uses for something else. */
+    /** Fails if a new API field has a name that {@code job list} already uses with a different meaning. */
     @Test
     void theCommandHasEachFieldOfTheApi() throws IOException {
         backup();

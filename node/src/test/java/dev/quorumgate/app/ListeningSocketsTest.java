@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: the kernel's real socket tables are read correctly, and only the listeners of other users count. */
+/**
+ * Goal: the kernel's socket tables are parsed correctly, and only other users' listening sockets count as address
+ * conflicts.
+ */
 @EnabledOnOs(OS.LINUX)
 class ListeningSocketsTest {
     private static final Path SELF = Path.of("/proc/self");

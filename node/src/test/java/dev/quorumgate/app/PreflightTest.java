@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the check rejects settings that prevent a start, and no others. */
+/** Goal: the preflight check rejects exactly the settings that would prevent startup. */
 class PreflightTest {
     @ParameterizedTest
     @CsvSource({

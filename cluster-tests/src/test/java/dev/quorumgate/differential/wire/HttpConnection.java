@@ -29,8 +29,8 @@ public final class HttpConnection implements Closeable {
     }
 
     /**
-     * Sends a request and reads the whole response. The connection is reused until a refusal, after which either side may
-     * close it, and a later request would be lost.
+     * Sends a request and reads the whole response. Reconnects after a status of 300 or higher, because either side may
+     * then close the connection, which would lose the next request.
      */
     public Reply send(Request request) throws IOException {
         Socket used = connected();

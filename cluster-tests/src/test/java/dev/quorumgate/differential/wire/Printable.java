@@ -3,7 +3,7 @@ package dev.quorumgate.differential.wire;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
-/** Bytes as text that can be printed and read back by people: {@code \n}, {@code \\}, {@code \x00} to {@code \xff}. */
+/** Renders bytes as printable ASCII, using the escapes {@code \n}, {@code \\}, and {@code \x00} to {@code \xff}. */
 final class Printable {
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int LAST_PRINTABLE = 0x7e;
@@ -14,7 +14,7 @@ final class Printable {
         return of(bytes.toString(StandardCharsets.ISO_8859_1));
     }
 
-    /** Of a text in which each character is one byte. */
+    /** Escapes a string in which each character represents one byte. */
     static String of(String bytes) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < bytes.length(); i++) {

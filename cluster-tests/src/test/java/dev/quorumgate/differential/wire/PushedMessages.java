@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The families of a body in delimited protobuf. */
+/** Reads and writes metric families in the delimited protobuf format. */
 public final class PushedMessages {
     private PushedMessages() {}
 
     private static final String CONTENT_TYPE =
             "Content-Type: application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
-    /** The families that a request holds, or none: it is no protobuf, damaged or compressed. */
+    /** Returns the families in a request body, or an empty list if the body is not valid protobuf. */
     public static List<MetricFamily> of(Request request) {
         try {
             return request.isProtobuf() ? read(request.plain()) : List.of();
@@ -25,7 +25,7 @@ public final class PushedMessages {
         }
     }
 
-    /** A push of one family. */
+    /** Returns a request that pushes one family as protobuf. */
     public static Request request(MetricFamily family) {
         return new Request("PUT", "/metrics/job/a", List.of(CONTENT_TYPE), write(List.of(family)));
     }
@@ -53,7 +53,7 @@ public final class PushedMessages {
         return out.toByteString();
     }
 
-    /** Whether one of its metrics has values of several types. */
+    /** Returns whether any metric in the family has values of several types. */
     public static boolean isAmbiguous(MetricFamily family) {
         return family.getMetricList().stream()
                 .anyMatch(metric -> Stream.of(
@@ -67,7 +67,7 @@ public final class PushedMessages {
                         > 1);
     }
 
-    /** All of a metric, but for the time of a push. */
+    /** Renders a metric for comparison, replacing a non-zero push time with a constant. */
     public static String text(MetricFamily family, Metric metric) {
         boolean isTime =
                 family.getName().equals("push_time_seconds") || family.getName().equals("push_failure_time_seconds");

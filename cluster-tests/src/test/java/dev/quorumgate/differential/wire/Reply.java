@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.zip.GZIPInputStream;
 
 /**
- * What came back.
+ * A raw HTTP response.
  *
- * @param status 0 when the connection ended without an answer
- * @param headers by name in lower case; of several lines the first
+ * @param status the HTTP status, or 0 if the connection closed without a response
+ * @param headers the first value of each header, by lower-case name
  */
 public record Reply(int status, Map<String, String> headers, ByteString body) {
     static final Reply NONE = new Reply(0, Map.of(), ByteString.EMPTY);
@@ -25,7 +25,7 @@ public record Reply(int status, Map<String, String> headers, ByteString body) {
         return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
     }
 
-    /** The body, each byte one character, uncompressed. */
+    /** Returns the decompressed body, with one character per byte. */
     public String text() {
         return content().toString(StandardCharsets.ISO_8859_1);
     }

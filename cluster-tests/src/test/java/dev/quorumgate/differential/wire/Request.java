@@ -12,15 +12,18 @@ import java.util.zip.GZIPInputStream;
 import org.xerial.snappy.SnappyFramedInputStream;
 
 /**
- * A request, byte by byte.
+ * A raw HTTP request, which is sent without validation or normalization.
  *
- * @param target as in the request line, one character per byte
- * @param headers lines without their ends; without those for the connection and the length of the body
+ * @param target the target in the request line, with one character per byte
+ * @param headers the header lines without line endings, excluding connection headers and {@code Content-Length}
  */
 public record Request(String method, String target, List<String> headers, ByteString body) {
     private static final int SHOWN_BODY_MAX = 2000;
 
-    /** Other types that name protobuf are read as text. */
+    /**
+     * Matches the delimited protobuf content type. The gateways parse bodies with any other protobuf content type as
+     * text.
+     */
     private static final Pattern PROTOBUF = Pattern.compile("\\s*(?i:application/vnd\\.google\\.protobuf)\\s*;"
             + "(?=.*(?i:proto)=\"?io\\.prometheus\\.client\\.MetricFamily\"?\\s*(;|$))"
             + "(?=.*(?i:encoding)=\"?delimited\"?\\s*(;|$)).*");
@@ -29,7 +32,7 @@ public record Request(String method, String target, List<String> headers, ByteSt
         headers = List.copyOf(headers);
     }
 
-    /** Any method, without a body. */
+    /** Creates a request without a body. */
     public static Request of(String method, String target, String... headers) {
         return new Request(method, target, List.of(headers), ByteString.EMPTY);
     }
@@ -50,7 +53,7 @@ public record Request(String method, String target, List<String> headers, ByteSt
         return new Request(method, target, headers, other);
     }
 
-    /** Whether it is meant to change a group. */
+    /** Returns whether the request is a push or a deletion. */
     public boolean writes() {
         return pushes() || method.equals("DELETE");
     }
@@ -59,17 +62,17 @@ public record Request(String method, String target, List<String> headers, ByteSt
         return method.equals("PUT") || method.equals("POST");
     }
 
-    /** Whether its body is read as protobuf. */
+    /** Returns whether the content type selects the protobuf parser. */
     public boolean isProtobuf() {
         return header("Content-Type").filter(PROTOBUF.asMatchPredicate()).isPresent();
     }
 
-    /** The body, each byte one character, uncompressed as far as that can be done. */
+    /** Returns as much of the body as can be decompressed, with one character per byte. */
     public String plainBody() {
         return plain().toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** The body, uncompressed as far as that can be done. */
+    /** Returns as much of the body as can be decompressed. */
     ByteString plain() {
         String encoding = header("Content-Encoding").orElse("").toLowerCase(Locale.ROOT);
         ByteString.Output read = ByteString.newOutput();
@@ -80,7 +83,7 @@ public record Request(String method, String target, List<String> headers, ByteSt
         }) {
             in.transferTo(read);
         } catch (IOException e) {
-            // Cut off or damaged: what came before it counts, as it does for the Pushgateway.
+            // The body is truncated or corrupt. Keep the bytes read so far, as the Pushgateway does.
         }
         return read.toByteString();
     }
@@ -93,7 +96,7 @@ public record Request(String method, String target, List<String> headers, ByteSt
                 .findFirst();
     }
 
-    /** As it goes over the wire. */
+    /** Serializes the request as HTTP/1.1. */
     byte[] bytes(String host) {
         StringBuilder head = new StringBuilder();
         head.append(method)
@@ -110,7 +113,7 @@ public record Request(String method, String target, List<String> headers, ByteSt
         return start.concat(body).toByteArray();
     }
 
-    /** One line that tells all of it, with escapes for what cannot be printed. */
+    /** Describes the request on one line, with unprintable bytes escaped and a long body truncated. */
     @Override
     public String toString() {
         String text = Printable.of(body);

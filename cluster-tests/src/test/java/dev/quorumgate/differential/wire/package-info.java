@@ -1,4 +1,4 @@
-/** Requests and replies byte by byte, and a connection that sends them unchanged. */
+/** Raw HTTP requests and responses, and a connection that sends requests unchanged. */
 @NullMarked
 package dev.quorumgate.differential.wire;
 

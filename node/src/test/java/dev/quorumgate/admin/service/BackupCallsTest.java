@@ -40,12 +40,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a backup reaches who asked for it, and costs the node little memory and no thread of the network, however slow that one
- * is. Method: real gRPC, and sources that write whatever a test wants.
+ * Goal: a backup reaches the client while using little memory and blocking no network thread on the node, however slow
+ * the client is.
+ *
+ * <p>Method: use real gRPC, with backup sources that the test controls.
  */
 class BackupCallsTest {
     private static final long LARGE = 200L << 20;
-    /** For callers who set no deadline. */
+    /** The deadline for RPCs whose caller sets no deadline. */
     private static final Duration SHORT = Duration.ofMillis(500);
 
     private final AtomicLong written = new AtomicLong();

@@ -23,34 +23,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Members that hold what a test says, and answer at once. */
+/** A fake {@link ClusterAdmin} whose members have the state that the test sets, and respond immediately. */
 public class FakeCluster implements ClusterAdmin {
-    /** Group digests of each member, in the order of their keys. */
+    /** The group digests of each voter, in grouping key order. */
     public final Map<String, List<GroupDigest>> held = new TreeMap<>();
 
-    /** Members without a vote; they hold nothing. */
+    /** The names of the non-voters, which store no groups. */
     public final Set<String> nonVoters = new TreeSet<>();
 
-    /** Members that do not answer. */
+    /** The names of the members that do not respond. */
     final Set<String> silent = new TreeSet<>();
 
     final Set<String> drained = new TreeSet<>();
 
-    /** Members that answer, but take no part in the replication. */
+    /** The names of the members that respond, but do not participate in replication. */
     final Set<String> unhealthy = new TreeSet<>();
 
-    /** The member that reports that it leads. */
+    /** The name of the member that reports the leader role. */
     String leading = "";
 
-    /** Members of a version that reports no permission to stop. */
+    /** The names of the members on an older version, whose reports have no stop state. */
     final Set<String> older = new TreeSet<>();
 
     private final Map<String, StopPermission> permissions = new TreeMap<>();
 
-    /** Who holds what the majority does, as they were told. */
+    /** The verification result sent to each member: true if the member's state matches the majority's. */
     final Map<String, Boolean> told = new TreeMap<>();
 
-    /** How many marks of others come right after those of this node. */
+    /**
+     * The number of upcoming reports in which another node's barrier entry has superseded this node's barrier entry.
+     */
     int otherMarks;
 
     boolean forgetful;

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: where members differ, the first groups in which they do are named, and only those. */
+/** Goal: if replicas diverge, verification lists the first differing groups, and no matching groups. */
 class ReplicaVerifierTest {
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
     private final FakeCluster cluster = new FakeCluster();

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: the nodes that have a permission to stop leave a majority, and a node waits for no other reason. */
+/**
+ * Goal: a quorum remains after all permitted nodes have stopped, and a node has to wait only when the quorum depends on
+ * that node.
+ */
 class SafeStopCheckTest {
     private FakeCluster cluster = new FakeCluster();
     private boolean isSlow;
@@ -44,7 +47,7 @@ class SafeStopCheckTest {
         clock.shutdownNow();
     }
 
-    /** The node that is to be stopped is n1. */
+    /** In every case, n1 requests permission to stop. */
     @ParameterizedTest
     @CsvSource({
         "3, '',    '',    '',    '',    SAFE",
@@ -82,7 +85,10 @@ class SafeStopCheckTest {
         assertThat(state("n1")).isEqualTo(expected == Stop.SAFE ? StopState.PERMITTED : StopState.QUEUED);
     }
 
-    /** At least one node succeeds at its first attempt, and the second attempt fills the remaining places. */
+    /**
+     * At least one node may stop after the first round of requests. After the second round, as many nodes may stop as
+     * the quorum tolerates.
+     */
     @ParameterizedTest
     @CsvSource({"3, n2 n3, 1", "4, n1 n2 n4, 1", "5, n1 n5, 2", "5, n1 n3 n5, 2", "5, n2 n3 n4 n5, 2"})
     void simultaneousRequestsLeaveExactlyAMajority(int voters, String asking, int allowed) throws Exception {
@@ -94,7 +100,10 @@ class SafeStopCheckTest {
         }
     }
 
-    /** The first one may only restart, or a client that seems to wait may have been killed. */
+    /**
+     * Stop requests from all nodes do not imply a cluster shutdown: the first node may only be restarting, or a queued
+     * client may have been killed.
+     */
     @Test
     void ifAllNodesAskOneStopsAtOnceAndTheOthersOnlyIfAFullStopIsAllowed() throws Exception {
         for (int seed = 0; seed < 30; seed++) {
@@ -212,7 +221,10 @@ class SafeStopCheckTest {
                 .isEqualTo(Stop.SAFE);
     }
 
-    /** The older version would wait for a drained node with an earlier name. */
+    /**
+     * A node on the older version waits for drained nodes whose names sort earlier, so those nodes return to service to
+     * avoid a deadlock.
+     */
     @ParameterizedTest
     @CsvSource({"n1, true", "n3, false"})
     void aDrainedNodeOfAnOlderVersionGoesFirst(String older, boolean staysDrained) throws Exception {
@@ -224,7 +236,10 @@ class SafeStopCheckTest {
         assertThat(cluster.drained.contains("n2")).isEqualTo(staysDrained);
     }
 
-    /** Runs one call on each node. One thread runs at a time, up to its next report. Returns how many may stop. */
+    /**
+     * Requests a stop on each node, in a random interleaving, and returns how many nodes may stop. One thread runs at a
+     * time, until it next fetches a member report.
+     */
     private int interleave(List<String> names, int seed) throws Exception {
         Semaphore paused = new Semaphore(0);
         List<Semaphore> turns = new ArrayList<>();
@@ -283,7 +298,7 @@ class SafeStopCheckTest {
                 .call(() -> new DrainCalls(new Node(request.getName())).set(request.build(), CallDeadline.ofCall()));
     }
 
-    /** The cluster as one of its followers sees it. */
+    /** The fake cluster as seen from one follower. */
     private final class Node extends FakeCluster {
         private final String name;
 

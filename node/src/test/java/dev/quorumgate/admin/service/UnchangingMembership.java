@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Members that must stay as they are: a change fails the test. */
+/** A {@link Membership} stub that fails the test on any membership change. */
 public final class UnchangingMembership implements Membership {
     private final List<JoiningNode> waiting = new ArrayList<>();
 
-    /** A new node waits to be added. */
+    /** Registers a new node that is waiting to be added to the cluster. */
     public void waits(Member node) {
         waiting.add(new JoiningNode(node, Optional.empty(), true, 0));
     }

@@ -18,7 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a directory is used by the node that it belongs to, or not at all. Method: directories as others made them. */
+/**
+ * Goal: only the node that owns a data directory can use it.
+ *
+ * <p>Method: check directories left by earlier startups, restores and older versions.
+ */
 class DataDirectoryCheckTest {
     private static final String MEMBERS = "n1=h1:9191:9192,n2=h2:9191:9192,n3=h3:9191:9192";
     private static final String OTHERS = "n1=h1:9191:9192,n2=h2:9191:9192,n4=h4:9191:9192";
@@ -108,7 +112,7 @@ class DataDirectoryCheckTest {
                 .hasMessageNotContaining("empty the directory");
     }
 
-    /** The disk with its log may just not be mounted. */
+    /** The members may be unknown only because the disk with the Raft log is not mounted. */
     @Test
     void doesNotAdviseToEmptyAUsedDirectoryWhoseMembersAreUnknown() throws Exception {
         directory.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "")
@@ -120,7 +124,7 @@ class DataDirectoryCheckTest {
                 .hasMessageNotContaining("empty the directory");
     }
 
-    /** Raft's leader never forgets the address of an id. */
+    /** A changed address needs a new peer ID, because the Raft leader caches each ID's address permanently. */
     @Test
     void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
         DataDirectory.Identity mistaken = DataDirectoryCheck.of(directory, joining("wrong:9191"));
@@ -143,7 +147,10 @@ class DataDirectoryCheckTest {
         assertThat(known.isUsed()).isFalse();
     }
 
-    /** The directory says nothing of its use, but each start has left a directory 'live'. */
+    /**
+     * The earliest versions did not record that a data directory was used, but every startup left a {@code live}
+     * directory.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "/current", "/current/raft-meta"})
     void refusesADataDirectoryOfTheFirstVersionsWithoutItsVote(String deleted) throws Exception {

@@ -54,7 +54,7 @@ class PushgatewayTakeoverTest {
     void isDueUntilItIsComplete() throws Exception {
         NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")));
         PushgatewayTakeover.due(config).orElseThrow().begin();
-        Files.createFile(config.storage().resolve("identity")); // and then the start fails
+        Files.createFile(config.storage().resolve("identity")); // startup then fails
 
         PushgatewayTakeover.due(config).orElseThrow().run(log, log, progress::add);
 

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the sizer leaves the heap alone if the operator has tuned it.
+ * Goal: {@link HeapSizer} changes no JVM option if the operator has tuned the heap.
  *
- * <p>Method: each case has its own JVM, because a JVM never forgets that an option was set.
+ * <p>Method: each case runs in a separate JVM, because a JVM option cannot be reset to its unset state.
  */
 class HeapSizerOptionsTest {
     @Test
@@ -49,7 +49,7 @@ class HeapSizerOptionsTest {
         return printed.lines().toList();
     }
 
-    /** Starts the sizer, and prints the names of the options that it has changed. */
+    /** Starts {@link HeapSizer}, and prints the names of the JVM options that it changed. */
     static final class Probe {
         private Probe() {}
 

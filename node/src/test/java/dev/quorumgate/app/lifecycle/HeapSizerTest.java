@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a burst gets its heap at once and returns it afterwards, and a quiet node hardly collects. */
+/**
+ * Goal: the heap grows immediately during a load burst and shrinks afterwards, and an idle node rarely collects
+ * garbage.
+ */
 class HeapSizerTest {
     private static final long QUIET = 4;
     private static final long BUSY = 25;

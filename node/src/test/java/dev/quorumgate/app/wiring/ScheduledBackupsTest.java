@@ -24,7 +24,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: backups are taken on time, and nothing displaces good ones early. Method: a real directory, and clocks that the test sets. */
+/**
+ * Goal: backups are taken on time, and good backups are never rotated out early.
+ *
+ * <p>Method: use a real directory, and clocks that the test controls.
+ */
 class ScheduledBackupsTest {
     @TempDir
     Path temp;

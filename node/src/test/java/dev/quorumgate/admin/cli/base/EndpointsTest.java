@@ -15,7 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a command that may take hours does not wait that long for a frozen node. Method: a port that never answers. */
+/**
+ * Goal: even a command that may run for hours times out promptly when connecting to a frozen node.
+ *
+ * <p>Method: connect to a port that never responds.
+ */
 class EndpointsTest {
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @ParameterizedTest

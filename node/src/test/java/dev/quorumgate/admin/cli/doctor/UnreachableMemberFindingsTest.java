@@ -11,7 +11,9 @@ import dev.quorumgate.proto.admin.StatusReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a silent member is one finding, and does not hide problems that have another cause. */
+/**
+ * Goal: an unreachable member produces a single {@code doctor} finding, and does not hide problems with other causes.
+ */
 class UnreachableMemberFindingsTest {
     @Test
     void includesTheLossOfTheMajority() {
@@ -92,7 +94,7 @@ class UnreachableMemberFindingsTest {
                 .doesNotContain("too few for a quorum");
     }
 
-    /** The last of the voters is silent. */
+    /** Returns a cluster status in which the last voter is unreachable. */
     private static StatusReply.Builder status(int voters, int healthy) {
         StatusReply.Builder status = StatusReply.newBuilder().setLeader("n1").setAnsweredBy("n1");
         int majority = voters / 2 + 1;

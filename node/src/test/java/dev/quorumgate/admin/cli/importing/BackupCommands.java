@@ -23,7 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The commands that a node makes of the requests for a group of a backup, after their way through the log. */
+/**
+ * Builds the commands that a node applies when a group is imported from a backup, including a round trip through the
+ * log encoding.
+ */
 public final class BackupCommands {
     private BackupCommands() {}
 
@@ -44,7 +47,7 @@ public final class BackupCommands {
                     flags,
                     "");
             if (!(command instanceof Command.Push push)) {
-                return List.of(); // format 7 could store a group that contradicts itself, which a node refuses
+                return List.of(); // format 7 could store an inconsistent group, which a node rejects
             }
             commands.add(CommandCodec.encode(push.importedWith(new Command.Times(
                     part.getPushedAtNanos(),

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a Pushgateway answers at two moments between which something was pushed, and what it answers by mischance. */
+/**
+ * Tests how an import combines a Pushgateway's scrape with its query API response, including pushes between the two
+ * requests and malformed responses.
+ */
 class GroupReaderTest {
     private static final String TIMES = """
             "push_time_seconds":{"time_stamp":"t","type":"GAUGE","metrics":[{"labels":{},"value":"1.5e+09"}]},

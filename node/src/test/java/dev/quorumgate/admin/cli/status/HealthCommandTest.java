@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: who waits for health gets it, whichever node is asked first. */
+/** Goal: {@code health --wait} succeeds on a healthy cluster, regardless of which endpoint it tries first. */
 class HealthCommandTest {
     private final CompletableFuture<Server> leaving = new CompletableFuture<>();
     private final Server gone = server((request, observer) -> {

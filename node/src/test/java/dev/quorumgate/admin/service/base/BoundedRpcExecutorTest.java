@@ -23,7 +23,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: no kind of call keeps the others from being answered. Method: real gRPC, and calls that end when the test says so. */
+/**
+ * Goal: no kind of RPC can starve other RPCs.
+ *
+ * <p>Method: use real gRPC, with calls that block until the test releases them.
+ */
 class BoundedRpcExecutorTest {
     private static final int LONG_CALLS = 4;
 

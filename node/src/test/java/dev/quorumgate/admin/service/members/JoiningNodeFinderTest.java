@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: an operator who interrupts a command does not change the members later. */
+/** Goal: a command that the operator has interrupted does not change the membership later. */
 class JoiningNodeFinderTest {
     private static final MemberAddress N4 = MemberAddress.newBuilder()
             .setName("n4")

@@ -13,7 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: no more than one voter differs from step to step, and each step keeps as much of the majority as there is. */
+/**
+ * Goal: each step of a member replacement changes at most one voter, and preserves as much fault tolerance as possible.
+ */
 class MemberReplacementTest {
     private static final Member N2 = member("n2");
     private static final Member N4 = member("n4");
@@ -56,7 +58,9 @@ class MemberReplacementTest {
         assertThat(steps(one, N2, N5, true, id -> true)).containsExactly("n2 | n5", "n2 n5 |", "n5 |");
     }
 
-    /** The next leader knows the configuration and the command alone. */
+    /**
+     * A new leader must be able to resume a replacement from only the current configuration and the operator's command.
+     */
     @Test
     void canResumeAfterEachStep() {
         for (Member coming : List.of(N5, NEW_N2)) {

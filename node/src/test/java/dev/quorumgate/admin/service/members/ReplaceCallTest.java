@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a replacement that could only cost the cluster a member does not begin. */
+/** Goal: a member replacement does not start if its only possible effect is to remove a member. */
 class ReplaceCallTest {
     private final FakeCluster cluster = new FakeCluster();
     private final UnchangingMembership membership = new UnchangingMembership();
@@ -77,7 +77,10 @@ class ReplaceCallTest {
                 .hasMessageEndingWith("nothing was changed");
     }
 
-    /** The one who typed the command may not know that the first try ended before the last step. */
+    /**
+     * An operator who retries a replacement may not know that the first attempt stopped before promoting the new
+     * member.
+     */
     @Test
     void reportsThatTheNewMemberHasNoVote() throws Exception {
         hasMembers("n1", "n3", "n4");
