@@ -13,7 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: the watch acts in time, once, and takes nothing back too early. Method: a disk whose room the test tells. */
+/**
+ * Checks, with simulated free disk space, that the monitor acts once at each threshold and does not clear its alarm
+ * early.
+ */
 class DiskSpaceMonitorTest {
     private static final long RESERVE = 64L << 20;
 

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the alarm is raised when groups fill the heap, and not for garbage. Method: the test sets how much of the heap is in use. */
+/**
+ * Checks, with simulated heap usage, that the memory alarm is raised when groups fill the heap, but not when garbage
+ * does.
+ */
 class HeapMonitorTest {
     private int alarms;
     private final AlarmRegistry board = new AlarmRegistry(Clock.systemUTC(), () -> alarms++);
@@ -299,7 +302,7 @@ class HeapMonitorTest {
         assertThat(collections).isEqualTo(2);
     }
 
-    /** A large request may take half of the heap for a moment. */
+    /** A large request may briefly occupy half of the heap. */
     @Test
     void aSingleRequestRaisesNoAlarm() {
         used = 85;
@@ -354,7 +357,7 @@ class HeapMonitorTest {
         used = 85;
         check(3);
         used = 20;
-        garbage = 58; // until somebody collects it
+        garbage = 58; // until the next GC
         check(4);
 
         assertThat(isRaised()).isFalse();

@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Goal: no leader and two leaders raise an alarm when they last, and an ordinary election does not. */
+/**
+ * Checks that a prolonged period with no leader or with two leaders raises an alarm, and that a normal election does
+ * not.
+ */
 class LeaderMonitorTest {
     private static final NodeId SELF = NodeId.of("n1");
     private static final NodeId OTHER = NodeId.of("n2");
@@ -67,7 +70,7 @@ class LeaderMonitorTest {
             assertAllIsWell();
             rounds(5, Optional.empty(), () -> answer(Role.CANDIDATE));
             assertAllIsWell();
-            rounds(2, Optional.of(SELF), watch::heardAnotherLeader); // the old one has not noticed yet
+            rounds(2, Optional.of(SELF), watch::heardAnotherLeader); // a stale leader
             rounds(LONG, Optional.of(SELF), () -> answer(Role.FOLLOWER));
             assertAllIsWell();
         }

@@ -10,7 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the heap watch notices each kind of growth, and does not take new values for growth. */
+/**
+ * Checks that the store size estimate, which the heap monitor uses, grows with added data but not with updated values.
+ */
 class StoreSizeEstimatorTest {
     private final StateView before = push(StateView.EMPTY, "a", lines("m{i=\"%d\"} 1\n"));
 

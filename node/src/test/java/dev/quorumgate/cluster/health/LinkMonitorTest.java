@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Goal: n1 blames itself only if its good links make no quorum. */
+/** Checks that a node reports itself as impaired only if its working network links do not reach a quorum. */
 class LinkMonitorTest {
     private final TestReports reports = new TestReports();
     private final String closedPort = "127.0.0.1:" + FreePorts.take();

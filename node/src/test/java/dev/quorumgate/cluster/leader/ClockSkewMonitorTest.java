@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a clock that is wrong raises an alarm, an answer that took its time does not. */
+/** Checks that a skewed clock raises an alarm, and that a slow response does not. */
 class ClockSkewMonitorTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
     private static final Duration QUICK = Duration.ofMillis(10);
@@ -72,7 +72,9 @@ class ClockSkewMonitorTest {
         assertThat(watch.isRight("n2")).isTrue();
     }
 
-    /** @param aheadMillis of the middle of the way */
+    /**
+     * Reports a member's clock as {@code aheadMillis} ahead of the leader's clock at the midpoint of the round trip.
+     */
     private void compare(String member, long aheadMillis, Duration way, int times) {
         for (int i = 0; i < times; i++) {
             watch.compare(member, NOW, NOW.plus(way.dividedBy(2)).plusMillis(aheadMillis), way);

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: pushes are refused exactly when a majority with room is not to be had. Method: voters of all sorts, counted. */
+/**
+ * Checks that pushes are rejected when full disks leave no quorum with free space, for combinations of healthy, full
+ * and unreachable voters.
+ */
 class DiskSpacePolicyTest {
     static Stream<Arguments> counts() {
         return Stream.of(

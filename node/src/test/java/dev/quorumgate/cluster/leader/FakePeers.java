@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
-/** The cluster as n1 sees it. Requests stay pending until the test completes them. */
+/** A fake cluster from the perspective of node n1. Status requests stay pending until the test completes them. */
 final class FakePeers implements ClusterPeers {
     record Request(String member, boolean pushesRefused, long term, CompletableFuture<NodeReport> response) {}
 

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the leader n1 admits only what all members can store. n2 and n3 are voters, and n4 is a non-voter. */
+/**
+ * Checks that the leader, n1, admits only entries that all members can store. Nodes n2 and n3 are voters, and n4 is a
+ * non-voter.
+ */
 class LeaderControlLoopTest {
     private static final int FORMAT = 9;
     private static final int ENTRY_BYTES = 1000;
@@ -167,7 +170,7 @@ class LeaderControlLoopTest {
     void theTablesKeepTheInheritedQuotaUntilAllHeapsAreKnown() {
         peers.quota = quotaIn(SMALL_HEAP);
         rounds(1, n2, n3);
-        peers.quota = new TableQuota(1, 1, 1); // a heap was tight for a moment
+        peers.quota = new TableQuota(1, 1, 1); // brief memory pressure
         rounds(10, n2, n3);
         assertThat(admission.tableQuota()).isEqualTo(quotaIn(SMALL_HEAP));
 
@@ -175,7 +178,7 @@ class LeaderControlLoopTest {
         assertThat(admission.tableQuota()).isEqualTo(quotaIn(HEAP));
     }
 
-    /** A new leader appends entries before its first round. */
+    /** A new leader appends entries before its control loop first runs. */
     @Test
     void aFollowerTracksTheQuotaForItsFirstEntriesAsLeader() {
         peers.leads = false;
@@ -294,7 +297,7 @@ class LeaderControlLoopTest {
         poller.poll();
     }
 
-    /** Requests to all other members fail. */
+    /** Completes the requests to the responding members, and fails the remaining requests with a timeout. */
     private static void respond(List<FakePeers.Request> requests, SampleReport... responding) {
         for (FakePeers.Request request : requests) {
             Stream.of(responding)

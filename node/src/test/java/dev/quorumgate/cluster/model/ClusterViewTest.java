@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Goal: operators see the reports of all members of the newest configuration, and the reason for each missing report. */
+/**
+ * Checks that operators see a status report, or the reason for its absence, for each member of the newest
+ * configuration.
+ */
 class ClusterViewTest {
     private static final ClusterConfiguration OLDER =
             new ClusterConfiguration(1, List.of(SampleReport.member("n1"), SampleReport.member("n2")), List.of());
@@ -78,7 +81,7 @@ class ClusterViewTest {
         assertThat(rows.get(1).getLagEntries()).as("by its own word").isEqualTo(1);
     }
 
-    /** Asked by a node that knows an older list. */
+    /** Collects the members' status reports from a node whose own configuration is outdated. */
     private ClusterView gathered(Map<String, SampleReport> responses) {
         ClusterAdmin admin = (ClusterAdmin) Proxy.newProxyInstance(
                 getClass().getClassLoader(),

@@ -6,7 +6,10 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a node that is a member elsewhere stores nothing, and a mistake in another cluster does not stop a healthy node. */
+/**
+ * Checks that a single node rejects pushes while another cluster lists it as a member, and that another cluster's
+ * misconfiguration does not stop a healthy node.
+ */
 class ForeignMembershipTest {
     private boolean isAlone = true;
     private long seconds;

@@ -13,9 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: all shares and the planned groups fit into the heap together. Method: they are added up for each row of the sizing table. */
+/**
+ * Checks, for each row of the sizing table in {@code docs/performance.md}, that all budgets and the recommended number
+ * of groups fit in the heap together.
+ */
 class HeapBudgetsTest {
-    /** A group of 12 series, by the refusals in that table. */
+    /**
+     * The heap size of a group with 12 series, derived from the group counts at which the documented sizing table shows
+     * rejected pushes.
+     */
     private static final long GROUP_BYTES = 1100;
 
     static List<String> rowsOfTheSizingTable() throws IOException {

@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: no change of the members endangers the majority unseen. Method: configurations, those who do not answer in brackets. */
+/**
+ * Checks that membership changes that endanger the quorum are detected. The test cases list voters by name, with
+ * unreachable voters in parentheses.
+ */
 class QuorumChangeTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("changes")

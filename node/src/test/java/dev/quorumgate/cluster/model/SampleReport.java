@@ -7,7 +7,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** What a node of a cluster of three voters and a non-voter says of itself, where n2 leads. */
+/**
+ * Builds a node's status report for tests. By default, the cluster has three voters and one non-voter, and n2 is the
+ * leader.
+ */
 public final class SampleReport {
     public static final ClusterConfiguration MEMBERS =
             new ClusterConfiguration(3, List.of(member("n1"), member("n2"), member("n3")), List.of(member("n4")));

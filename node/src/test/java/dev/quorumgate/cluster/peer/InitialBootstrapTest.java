@@ -45,7 +45,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: nobody votes who may have forgotten a vote. Method: real greetings between nodes that have nothing else. */
+/**
+ * Checks that a node that may have lost its stored vote cannot vote again. The nodes run real bootstrap handshakes, but
+ * no Raft.
+ */
 class InitialBootstrapTest {
     @TempDir
     Path temp;
@@ -54,7 +57,7 @@ class InitialBootstrapTest {
     private InitialMembers members;
     private String olderVersion = "";
 
-    /** A node that can greet and be greeted. */
+    /** A node that only sends and serves bootstrap handshakes. */
     private final class Node implements AutoCloseable {
         final List<String> waiting = new CopyOnWriteArrayList<>();
         final DataDirectory directory;
@@ -113,7 +116,10 @@ class InitialBootstrapTest {
             firstStart = new InitialBootstrap(initialMembers, handshake, client);
         }
 
-        /** On a thread of its own: the common pool may have one only, on two cores. */
+        /**
+         * Runs the bootstrap on a dedicated thread, because the common pool may have only one thread on a two-core
+         * machine.
+         */
         CompletableFuture<Void> start() {
             return CompletableFuture.runAsync(
                     () -> {
@@ -177,7 +183,7 @@ class InitialBootstrapTest {
         assertThat(second.isFounded()).isTrue();
     }
 
-    /** Their id follows from the data directories of all. */
+    /** The cluster ID is derived from the data directory IDs of all members. */
     @Test
     void formsAClusterOfFiveOnlyWhenAllArePresent() throws Exception {
         chooseAddresses("n1", "n2", "n3", "n4", "n5");
@@ -210,7 +216,7 @@ class InitialBootstrapTest {
                 .isNotEqualTo(BootstrapIds.ofList(members.canonical()));
     }
 
-    /** It crashed after it had answered the others, before they had answered it. */
+    /** Simulates a node that crashed after responding to its peers' handshakes, but before completing its own. */
     @Test
     void joinsTheOthersWhenTheyHaveStartedMeanwhile() throws Exception {
         Node late = new Node("n3", members);
@@ -253,7 +259,10 @@ class InitialBootstrapTest {
                 .hasMessageContaining("quorumgate member replace n1");
     }
 
-    /** The one with the wrong directory may be the first to run after a power cut; the cluster has another id, so it does no harm. */
+    /**
+     * The member with the wrong data directory may start first after a power failure. It is harmless, because its
+     * cluster ID differs.
+     */
     @Test
     void startsNextToAMemberWithAnOlderDataDirectory() throws Exception {
         List<Node> earlier = founded();
@@ -270,7 +279,10 @@ class InitialBootstrapTest {
         second.firstStart.requireKnown(name -> true);
     }
 
-    /** Two clusters that the first versions began with the same list have the same id, and Ratis would mix them. */
+    /**
+     * Two clusters that early versions bootstrapped from the same member list share an ID, so Ratis cannot distinguish
+     * them.
+     */
     @Test
     void refusesAnyContradictionWhenTheIdIsTheSame() throws Exception {
         String id = BootstrapIds.ofList(members.canonical());
@@ -298,7 +310,7 @@ class InitialBootstrapTest {
         new Node("n1", members).firstStart.requireKnown(name -> true);
     }
 
-    /** Who is left over from an earlier restore of the same file may be among those who are silent. */
+    /** An unreachable member may be left over from an earlier restore of the same backup file. */
     @Test
     void formsARestoredClusterOnlyWhenAllArePresent() throws Exception {
         chooseAddresses("n1", "n2", "n3", "n4", "n5");
@@ -335,7 +347,10 @@ class InitialBootstrapTest {
                 .hasMessageContaining("must not vote again under its old name");
     }
 
-    /** They came later, under names and addresses of founders, and know none of those. */
+    /**
+     * The replacement nodes reuse the names and addresses of initial members, but have no record of the original data
+     * directories.
+     */
     @Test
     void refusesAMemberThatLostItsDataAfterTheOthersWereReplaced() throws Exception {
         for (String name : List.of("n1", "n2")) {
@@ -360,7 +375,7 @@ class InitialBootstrapTest {
         lose(founders.get(2));
         founders.get(0).close();
         founders.get(1).close();
-        Files.delete(temp.resolve("n2/members")); // it forgot
+        Files.delete(temp.resolve("n2/members")); // n2 loses its record of n3
         new Node("n2", members);
 
         Node wiped = new Node("n3", members);
@@ -474,7 +489,7 @@ class InitialBootstrapTest {
         return temp.resolve("lost").resolve(node.handshake.identity().incarnation());
     }
 
-    /** Answers greetings without what the first versions did not say. */
+    /** Wraps an endpoint so that its handshake responses omit the cluster ID and stage, as early versions did. */
     private static PeerServiceGrpc.PeerServiceImplBase asBefore(PeerEndpoint endpoint) {
         return new PeerServiceGrpc.PeerServiceImplBase() {
             @Override
@@ -500,7 +515,7 @@ class InitialBootstrapTest {
         };
     }
 
-    /** Greetings are all that is asked here. */
+    /** A stub for the peer requests other than the handshake, which these tests never send. */
     private static final class NotTakingPart implements PeerRequests {
         @Override
         public NodeId id() {

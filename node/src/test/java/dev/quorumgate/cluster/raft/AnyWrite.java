@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.state.command.TableQuota;
 import java.util.Optional;
 
-/** Admits all entries, unless a test overrides that. */
+/** A write admission policy that admits every log entry. Tests override individual methods to add restrictions. */
 public class AnyWrite implements WriteAdmission {
     @Override
     public Optional<String> refusesPushesBecause() {

@@ -25,7 +25,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the constants that decide stored state, by reflection. Their names have no package, and their values are the same on each JDK. */
+/**
+ * Uses reflection to read the constants that affect stored state. Names omit the package, and values are formatted
+ * identically on every JDK.
+ */
 final class FormatConstants {
     private static final Path SOURCES = Path.of("src/main/java");
 
@@ -39,12 +42,12 @@ final class FormatConstants {
             "storage/codec/RulesCodec.java",
             "storage/rocks/StoreKeys.java");
 
-    /** Classes and constants that may change within a format. */
+    /** Classes and constants that may change without a new log format. */
     private static final List<String> FREE = List.of(
-            // Which formats this version knows.
+            // The range of formats that this version supports.
             "LogFormat.NEWEST",
             "LogFormat.READ_BY_ALL",
-            // Texts for people, and their lengths.
+            // Human-readable messages and their length limits.
             "ExportExecutor.FORGOTTEN",
             "Hint.Repeated",
             "HistogramSum.SHOWN_BOUNDS_MAX",
@@ -57,7 +60,7 @@ final class FormatConstants {
             "Permissions.SHOWN_MAX",
             "RefusalMessageBuilder",
             "TypeConflictMessage",
-            // Used before a command is in the log, or by readers.
+            // Used only before a command is appended to the log, or by reads.
             "BytesCache",
             "ExportCommands",
             "ReservedNameRewriter",
@@ -101,7 +104,7 @@ final class FormatConstants {
         return constants.values;
     }
 
-    /** Returns whether a name is the other one, or that of a part of it. */
+    /** Returns whether the dotted name equals {@code outer} or names a member nested in it. */
     static boolean isWithin(String name, String outer) {
         return name.equals(outer) || name.startsWith(outer + ".");
     }
@@ -113,7 +116,7 @@ final class FormatConstants {
         }
     }
 
-    /** @param owner null for the static fields */
+    /** Records the instance fields of {@code owner}, or the static fields of {@code type} if {@code owner} is null. */
     private void addFields(String name, Class<?> type, @Nullable Object owner) throws IllegalAccessException {
         for (Field field : type.getDeclaredFields()) {
             if (Modifier.isStatic(field.getModifiers()) == (owner == null)
@@ -130,7 +133,7 @@ final class FormatConstants {
             return;
         }
         if (value instanceof Warning.Kind kind) {
-            // A group keeps its warnings in this order. Their texts are not stored.
+            // A group stores its warnings in this order. Their messages are not stored.
             put(name, "position " + List.of(Warning.Kind.values()).indexOf(kind));
         } else if (isEnumConstant && value instanceof Enum<?> constant) {
             put(name, constant.name());
@@ -146,7 +149,9 @@ final class FormatConstants {
         assertThat(values.put(name, text)).as("another constant named %s", name).isNull();
     }
 
-    /** Empty for objects such as comparators and empty tables. */
+    /**
+     * Formats a constant's value, or returns empty for unsupported types such as comparators and empty state tables.
+     */
     private static Optional<String> text(Object value) {
         if (value instanceof Double number) {
             return Optional.of(Double.toHexString(number)); // the decimal digits differ between JDKs
@@ -158,7 +163,7 @@ final class FormatConstants {
         } else if (value instanceof String || value instanceof Character) {
             return Optional.of('"' + value.toString().replace("\n", "\\n") + '"');
         } else if (value instanceof Pattern pattern) {
-            // Only the flags that the text does not show.
+            // Only the flags that are not inline in the pattern.
             int flags = pattern.flags() ^ Pattern.compile(pattern.pattern()).flags();
             return Optional.of("/" + pattern.pattern() + "/" + flags);
         } else if (value instanceof com.google.re2j.Pattern pattern) {

@@ -37,7 +37,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The log that {@link RecordFormats} keeps: each kind of command with each of its parts, in each way it can end. */
+/**
+ * Generates the Raft log that {@link RecordFormats} records. The log covers every command type, with each of its fields
+ * and outcomes.
+ */
 final class FormatsHistory {
     private static final String TEXT = "text/plain;version=0.0.4";
     private static final String OPENMETRICS = "application/openmetrics-text;version=1.0.0";
@@ -59,7 +62,7 @@ final class FormatsHistory {
 
     static List<Batch> batches() throws Exception {
         FormatsHistory history = new FormatsHistory();
-        // The newest format begins with the state of an older one.
+        // The newest format starts from state that an older format wrote.
         history.addAll(new RandomRuleLog(10, StateView.EMPTY).batches(40));
         history.add(new Command.SetRules(Rules.NONE), new Command.Wipe());
         history.addAll(new RandomExports(15, true).batches(120));
@@ -70,7 +73,7 @@ final class FormatsHistory {
         history.thirdFormat();
         history.random(11);
         history.random(12);
-        // At the end there is to be something of each kind.
+        // The final state must contain every kind of data.
         history.add(new Command.Wipe());
         history.firstFormat();
         history.secondFormat();
@@ -137,13 +140,13 @@ final class FormatsHistory {
                         Command.Scope.GROUP,
                         StoreLimits.UNLIMITED,
                         TEXT,
-                        "# TYPE extra counter\nextra 1\n"), // another type than that of `a`
+                        "# TYPE extra counter\nextra 1\n"), // type conflict with `a`
                 TestPushes.putUnchecked(TestPushes.key("d"), families(TEXT, "# TYPE extra counter\nextra 1\n")),
                 TestPushes.failure(TestPushes.key("e", "zone", "us"), "line 3: expected a value"));
         add(new Command.Delete(TestPushes.key("b")), new Command.Delete(TestPushes.key("b", "zone", "none")));
-        add(); // nothing: only the index and the time move
+        add(); // an empty entry only advances the index and the time
         add(TestPushes.put(TestPushes.key("f")));
-        // Two hosts that replace one group in turn.
+        // Two hosts alternately replace the same group.
         for (int i = 0; i < 8; i++) {
             add(from("10.0.0." + (1 + i % 2) + ":4000", TestPushes.key("turns"), "m " + i + "\n"));
         }
@@ -152,7 +155,7 @@ final class FormatsHistory {
     private void secondFormat() throws Exception {
         add(
                 push(TestPushes.key("g", "zone", "eu"), Command.Scope.GROUP, MANY, TEXT, "g 1\n"),
-                push(TestPushes.key("h"), Command.Scope.GROUP, FEW_GROUPS, TEXT, "h 1\n"), // one too many
+                push(TestPushes.key("h"), Command.Scope.GROUP, FEW_GROUPS, TEXT, "h 1\n"), // exceeds the group limit
                 new Command.RecordFailure(TestPushes.key("i"), "because", FEW_GROUPS, "[::1]:5"),
                 new Command.RecordFailure(TestPushes.key("g", "zone", "eu"), "because", MANY, "[::1]:5"));
         Command.Push good = push(TestPushes.key("j", "zone", "eu"), Command.Scope.GROUP, MANY, TEXT, "j 1\n");
@@ -182,13 +185,13 @@ final class FormatsHistory {
     }
 
     private void add(Command... commands) {
-        long seconds = batches.size() % 5 == 4 ? -3 : 1; // the clock of another leader
+        long seconds = batches.size() % 5 == 4 ? -3 : 1; // simulates another leader's clock
         addAll(List.of(new Batch(0, view.position().timeNanos() + seconds * SECOND_NANOS, List.of(commands))));
     }
 
     private void addAll(List<Batch> more) {
         for (Batch each : more) {
-            long index = batches.size() * 2L + 3; // Raft's own entries take indices too
+            long index = batches.size() * 2L + 3; // leaves indexes for Raft's internal entries
             Batch batch = new Batch(
                     index,
                     each.proposedAtNanos(),

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: the README's three guarantees hold. {@code SelfFencingTest} covers a member that is degraded instead of down. */
+/**
+ * Checks the README's three guarantees: durable pushes, consistent reads and failover. {@code SelfFencingTest} covers a
+ * member that is degraded instead of down.
+ */
 @Tag("slow")
 class GuaranteesTest {
     @AutoClose
@@ -63,7 +66,10 @@ class GuaranteesTest {
         }
     }
 
-    /** The leader cannot know whether the others are down or have elected another leader. Ratis alone would serve the second read. */
+    /**
+     * The leader cannot know whether its followers are down or have elected another leader. Without our read index
+     * check, Ratis would serve the second read.
+     */
     @Test
     void aLeaderWithoutAQuorumServesNoRead() throws Exception {
         Member leader = cluster.leader();

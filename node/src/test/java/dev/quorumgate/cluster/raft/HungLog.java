@@ -11,7 +11,10 @@ public final class HungLog implements AutoCloseable {
     private final CompletableFuture<Boolean> reached = new CompletableFuture<>();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
-    /** Restarts a member, because Ratis calls the hook only when its log writer starts. */
+    /**
+     * Restarts a member with a blocked log writer. The restart is needed because Ratis calls its test hook only when
+     * the writer starts.
+     */
     public HungLog(LocalCluster cluster, Member member) throws Exception {
         cluster.stop(member);
         CodeInjectionForTesting.put(HOOK, (server, remote, arguments) -> reached.complete(true) && released.join());

@@ -11,13 +11,16 @@ import java.nio.file.attribute.FileTime;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files below a directory in which a node goes on writing, renaming and deleting while one looks. */
+/** Lists the files in a directory while a running node concurrently writes, renames and deletes them. */
 public final class LiveFiles {
     private LiveFiles() {}
 
     record State(long size, FileTime changed) {}
 
-    /** All files there are, by path; without those that went meanwhile. */
+    /**
+     * Returns the size and modification time of each file below the directory, skipping files that are deleted during
+     * the scan.
+     */
     public static Map<Path, State> under(Path directory) throws IOException {
         Map<Path, State> files = new TreeMap<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {

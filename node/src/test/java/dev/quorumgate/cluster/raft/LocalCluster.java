@@ -41,7 +41,7 @@ public final class LocalCluster implements AutoCloseable {
     public static final UUID ID = UUID.randomUUID();
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Long enough for a leader to keep its term on a busy machine. */
+    /** An election timeout that is long enough for a leader to keep its term on a busy machine. */
     public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path directory;
@@ -152,7 +152,7 @@ public final class LocalCluster implements AutoCloseable {
         return node(leader()).configuration();
     }
 
-    /** Waits for a leader that a quorum confirms, and that has not stepped aside. */
+    /** Waits for an unfenced leader that a quorum confirms, and returns that member. */
     public Member leader() {
         return await("a leader")
                 .atMost(TIMEOUT)
@@ -189,12 +189,12 @@ public final class LocalCluster implements AutoCloseable {
         return node(member).commandLog().append(TestPushes.put(TestPushes.key("job" + pushes++)));
     }
 
-    /** The number of groups pushed so far. */
+    /** Returns the number of groups pushed so far. */
     public int pushes() {
         return pushes;
     }
 
-    /** The number of groups that a linearizable read of a member returns. */
+    /** Returns the number of groups that a linearizable read on the member sees. */
     public int readOf(Member member) throws Exception {
         return resultOf(node(member).linearizable()).byKey().size();
     }
@@ -225,7 +225,7 @@ public final class LocalCluster implements AutoCloseable {
         dropsRemovalNotices = true;
     }
 
-    /** The faults for which a member's process would have exited. */
+    /** Returns the faults that would have terminated the member's process. */
     public List<String> faultsOf(Member member) {
         return faults.computeIfAbsent(member.id(), id -> new CopyOnWriteArrayList<>());
     }

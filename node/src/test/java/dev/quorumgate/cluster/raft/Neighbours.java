@@ -16,11 +16,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Asks other nodes of this process, without a network between. Who is not there does not answer. */
+/** A peer link that calls other nodes in the same process directly. Requests to a node that is not running fail. */
 public class Neighbours implements PeerLink {
     private final Map<String, RaftNode> nodes;
 
-    /** @param nodes by the text of their ids; may change */
+    /**
+     * Creates a link to the given nodes.
+     *
+     * @param nodes a live map of the running nodes, keyed by node ID
+     */
     public Neighbours(Map<String, RaftNode> nodes) {
         this.nodes = nodes;
     }

@@ -12,7 +12,10 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** For a node that has none, or whose test says which questions it answers. */
+/**
+ * A peer link that fails the test on any request. Used for single nodes, and as a base class for fakes that override
+ * the requests they expect.
+ */
 public class NoPeers implements PeerLink {
     @Override
     public CompletableFuture<ProposeResult> propose(

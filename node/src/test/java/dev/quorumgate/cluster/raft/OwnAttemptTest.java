@@ -16,20 +16,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: the attempts of a leader to append its own pushes have a time limit. Method: a real node whose log stands still. */
+/** Checks that a leader's attempts to append its local commands time out, using a real node whose log is stalled. */
 class OwnAttemptTest {
     private final AtomicInteger attempts = new AtomicInteger();
     private final CompletableFuture<Long> logMoves = new CompletableFuture<>();
 
     private final WriteAdmission admission = new AnyWrite() {
-        /** Asked once in each attempt. */
+        /** Counts the append attempts, each of which calls this method once. */
         @Override
         public boolean knowsEntryLimits() {
             attempts.incrementAndGet();
             return true;
         }
 
-        /** Asked while an entry is appended. */
+        /** Called while the leader appends an entry. */
         @Override
         public TableQuota tableQuota() {
             return TableQuota.UNLIMITED;

@@ -17,9 +17,15 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs tests and collects their logs. They reach cases that the random logs of {@link FormatsHistory} do not. */
+/**
+ * Runs selected tests and captures the log entries that they apply. Each captured log is called a scene. Scenes cover
+ * cases that the random logs of {@link FormatsHistory} miss.
+ */
 final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
-    /** Each uses a {@code TestReplica} or a {@code MemoryLog}. The store is recorded after the last one. */
+    /**
+     * The test classes to run, each of which uses a {@code TestReplica} or a {@code MemoryLog}. The store is recorded
+     * after the last class.
+     */
     private static final List<String> CLASSES = List.of(
             "state.exports.ProcessScenes",
             "state.exports.BucketScenes",
@@ -53,7 +59,7 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
             "http.query.SeriesApiTest",
             "state.apply.StoreScene");
 
-    /** The beginnings of the names of tests whose replay would take too long. */
+    /** Name prefixes of the tests whose logs would take too long to replay. */
     private static final Set<String> LARGE_TESTS = Set.of(
             "BackupImportTest.aLargeGroupComesBackInParts",
             "JobSettingsTest.tenThousandJobs",
@@ -67,7 +73,7 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
     private final IdentityHashMap<Object, Open> byOwner = new IdentityHashMap<>();
     private String test = "";
 
-    /** A log that begins with an empty view. */
+    /** The log entries that one test applied, starting from an empty state. */
     record Scene(String name, List<Batch> batches) {}
 
     private record Open(Scene scene, StateView.Position end) {}
@@ -108,7 +114,10 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
         }
     }
 
-    /** A scene ends where its test goes on with a view from elsewhere. */
+    /**
+     * Adds the batch to the log captured for its owner. Capturing stops if the test continues from a state view that
+     * this log did not produce.
+     */
     @Override
     public synchronized void applied(Object owner, StateView before, Batch batch, StateView after) {
         Open open = byOwner.remove(owner);

@@ -26,12 +26,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: what an earlier version has written means today what it meant then: each entry gives the same outcomes and the same
- * state, to the bit, and its store opens.
+ * Checks that data written by earlier versions keeps its meaning: each log entry produces bit-identical outcomes and
+ * state, and each store still opens.
  *
- * <p>Method: files recorded by those versions, in {@code src/test/resources/formats}, each version in a directory of its own;
- * the README there says how they came about. A difference is a mistake in today's code, never in the files: nodes of both
- * versions would hold different things.
+ * <p>Each version recorded its files in a subdirectory of {@code src/test/resources/formats}, whose README explains
+ * how. A difference is always a bug in the current code, never in the files, because nodes of the two versions would
+ * diverge.
  */
 class PreviousFormatsTest {
     static final Path FORMATS = Path.of("src/test/resources/formats");
@@ -53,7 +53,9 @@ class PreviousFormatsTest {
         }
     }
 
-    /** Those from log format 8 on. */
+    /**
+     * Returns the versions that also recorded the logs of scenario tests, which are those with log format 8 or later.
+     */
     static List<Path> versionsWithScenes() throws IOException {
         return versions().stream()
                 .filter(directory -> !directory.getFileName().toString().matches("v0\\.1(-.*)?"))
@@ -80,7 +82,7 @@ class PreviousFormatsTest {
                 .contains("ledger", "gone", "marks", "Sender");
     }
 
-    /** Many limits are too large for a recorded log to reach them. */
+    /** Constants are compared directly, because many limits are too large for a recorded log to reach. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("versionsWithScenes")
     void recordedConstantsHaveTheirValues(Path version) throws Exception {
@@ -102,7 +104,7 @@ class PreviousFormatsTest {
         }
     }
 
-    /** Stored contradictions reach rules that nothing else does. */
+    /** Unchecked pushes store inconsistent metrics, which exercise logic that no other recording reaches. */
     @Test
     void recordedUncheckedEntriesGiveTheirRecordedResults() throws IOException {
         Recording recording = Recording.read(FORMATS.resolve("v0.1"), "unchecked-");
@@ -111,7 +113,7 @@ class PreviousFormatsTest {
         recording.replay();
     }
 
-    /** A record that lacks something would let a change of just that go unnoticed. */
+    /** A change to a command or format that the recording lacks would go undetected. */
     @Test
     void theFirstRecordingHasEachCommandInEachFormat() throws IOException {
         Set<Integer> formats = new TreeSet<>();

@@ -49,7 +49,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: one member alone keeps every promise but availability. Method: real Ratis, real RocksDB, in this process. */
+/**
+ * Checks that a single node provides every guarantee except high availability. Runs real Ratis and RocksDB in this
+ * process.
+ */
 @Tag("slow")
 class RaftNodeTest {
     private static final UUID CLUSTER = UUID.randomUUID();
@@ -287,7 +290,7 @@ class RaftNodeTest {
                 .orElseThrow();
         byte[] bytes = Files.readAllBytes(table);
         bytes[bytes.length / 2] ^= 1;
-        Files.delete(table); // the open store has it as well
+        Files.delete(table); // the open store shares this file
         Files.write(table, bytes);
 
         assertThatThrownBy(() -> {
@@ -401,7 +404,7 @@ class RaftNodeTest {
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
         for (Batch batch : new RandomLog(seed, 20).batches(60)) {
             for (Command command : batch.commands()) {
-                // One by one, so that each is an entry of its own.
+                // Wait for each command, so that it gets its own entry.
                 outcomes.add(node.commandLog().append(command));
                 outcomes.get(outcomes.size() - 1).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             }
@@ -420,7 +423,10 @@ class RaftNodeTest {
         return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** A stop takes a snapshot; without it, everything has to come from the log, as after a crash. */
+    /**
+     * Deletes the snapshots, including the one taken at shutdown, so that the node must replay the whole log as after a
+     * crash.
+     */
     private void deleteSnapshots() throws IOException {
         try (Stream<Path> files = Files.walk(storage.resolve("raft"))) {
             for (Path file : files.filter(path -> path.toString().contains("/snapshot."))

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * No test: writes the files that {@link PreviousFormatsTest} reads. Run by a person, by name, once for each version that
- * changes a format; {@code src/test/resources/formats/README.md} says when and how.
+ * A tool that writes the files that {@link PreviousFormatsTest} reads. Run it manually, once for each version that
+ * changes a format, as {@code src/test/resources/formats/README.md} describes.
  */
 @EnabledIfSystemProperty(named = "formats.record", matches = "v.+")
 class RecordFormats {
@@ -69,7 +69,7 @@ class RecordFormats {
         return new GZIPOutputStream(Files.newOutputStream(directory.resolve(name + ".gz")));
     }
 
-    /** Returns the view after the log. */
+    /** Writes each log entry and its result, and returns the final state view. */
     private static StateView write(List<Batch> log, OutputStream entries, Writer states) throws IOException {
         StateView groups = StateView.EMPTY;
         for (Batch batch : log) {

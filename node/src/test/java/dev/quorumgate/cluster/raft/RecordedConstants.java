@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** The {@link FormatConstants} of an earlier version. */
+/** Writes a version's {@link FormatConstants} to a file, and compares recorded values with the current ones. */
 final class RecordedConstants {
     static final String FILE = "constants.txt";
 
-    /** Beside the directories of the versions. */
+    /** The file that maps old constant names to new ones, located next to the version directories. */
     static final String MOVES = "moved-constants.txt";
 
     private static final String EQUALS = " = ";
@@ -27,7 +27,7 @@ final class RecordedConstants {
                         .toList());
     }
 
-    /** Returns a line for each recorded constant that has another value today, or is missing. */
+    /** Returns a line for each recorded constant that has since changed its value or been removed. */
     static List<String> differences(Path version, Map<String, String> today) throws IOException {
         List<String[]> moves = Files.readAllLines(version.resolveSibling(MOVES)).stream()
                 .map(line -> line.split(" +", -1))

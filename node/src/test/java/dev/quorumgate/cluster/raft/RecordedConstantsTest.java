@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: a constant can move, but it can neither change nor vanish. */
+/** Checks that a recorded format constant may be renamed, but not changed or removed. */
 class RecordedConstantsTest {
     @Test
     void followsTheMovesOfItsVersion(@TempDir Path formats) throws IOException {

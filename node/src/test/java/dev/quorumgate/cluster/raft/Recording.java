@@ -23,21 +23,21 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/** A log that an earlier version has written, and one line for the result of each entry. */
+/** A Raft log written by an earlier version, with one line per entry that records the expected result. */
 record Recording(String name, List<LogEntry> entries, List<String> states) {
     static final String ENTRIES = "entries.bin";
     static final String STATES = "states.txt";
 
-    /** The prefix of the files that have many short logs. */
+    /** The name prefix of the files that contain the short logs captured from scenario tests. */
     static final String SCENES = "scenes-";
 
-    /** Begins the line with the name of such a log, among the states. */
+    /** The prefix of a line in the states file that starts a new scenario and gives its name. */
     static final String HEADING = "# ";
 
-    /** The lines of versions before log format 7 have one less. */
+    /** The number of fields in a result line that includes work units. Versions before log format 7 omit that field. */
     private static final int FIELDS_WITH_STEPS = 7;
 
-    /** Reads the two files whose names begin with {@code prefix}. They may be compressed. */
+    /** Reads the entries file and the states file whose names start with {@code prefix}. Either may be compressed. */
     static Recording read(Path directory, String prefix) throws IOException {
         try (InputStream log = open(directory, prefix + ENTRIES);
                 InputStream lines = open(directory, prefix + STATES)) {
@@ -56,7 +56,7 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
         }
     }
 
-    /** Reads the logs of {@link PlayedScenes}. */
+    /** Reads the scenario logs that {@link PlayedScenes} captured. */
     static List<Recording> readScenes(Path directory) throws IOException {
         Recording all = read(directory, SCENES);
         Iterator<LogEntry> entries = all.entries.iterator();
@@ -85,7 +85,10 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
         return CommandCodec.decode(index, entries.get(position).toByteString().asReadOnlyByteBuffer());
     }
 
-    /** Applies all entries, and returns the last view. It fails the test at the first result that differs from the recorded one. */
+    /**
+     * Applies all entries, and returns the final state view. Fails the test at the first result that differs from the
+     * recording.
+     */
     StateView replay() throws IOException {
         assertThat(entries).hasSameSizeAs(states).isNotEmpty();
         boolean hasSteps = states.get(0).split(" ", -1).length == FIELDS_WITH_STEPS;
@@ -100,7 +103,7 @@ record Recording(String name, List<LogEntry> entries, List<String> states) {
         return view;
     }
 
-    /** Returns the line for an entry. It leaves out the texts of the outcomes, which later versions may improve. */
+    /** Formats the result line of an applied entry. Omits the outcome messages, which later versions may reword. */
     static String state(StateTransition step) throws IOException {
         return line(
                         step.next(),

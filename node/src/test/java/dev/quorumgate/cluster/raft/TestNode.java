@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A cluster of one in this process. */
+/** A single-node cluster that runs in the test's process. */
 public final class TestNode implements Closeable {
     private static final long TIMEOUT_SECONDS = 30;
 
@@ -39,7 +39,7 @@ public final class TestNode implements Closeable {
         this.node = node;
     }
 
-    /** Starts n1 with a data directory that may have one already. */
+    /** Starts node n1 on a new or existing data directory. */
     public static TestNode start(Path storage, UUID clusterId, long snapshotEntries) throws IOException {
         return start(storage, clusterId, snapshotEntries, new AnyWrite());
     }
@@ -61,7 +61,10 @@ public final class TestNode implements Closeable {
         return new TestNode(storage, node, snapshotEntries);
     }
 
-    /** Appends the commands of a seeded log, each as an entry of its own. It waits for due snapshots, so that their indexes do not vary. */
+    /**
+     * Appends seeded random commands, one per entry. Waits for each snapshot that becomes due, so that snapshot indexes
+     * are deterministic.
+     */
     public void fill(int seed, int batches) throws Exception {
         for (Batch batch : new RandomLog(seed, 20).batches(batches)) {
             for (Command command : batch.commands()) {
@@ -103,8 +106,8 @@ public final class TestNode implements Closeable {
     }
 
     /**
-     * Copies the data directory as it is on disk: what a machine has that lost its power while the node had nothing to do. A
-     * snapshot that is due may still be under way; then the copy is made again.
+     * Copies the data directory of the running node, to simulate a power failure while idle. Retries if files change
+     * during the copy, because a snapshot may still be in progress.
      */
     public void copyTo(Path target) throws IOException {
         while (!isCopiedUnchanged(target)) {

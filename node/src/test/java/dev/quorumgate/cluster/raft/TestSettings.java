@@ -38,7 +38,7 @@ public final class TestSettings {
         return this;
     }
 
-    /** For a node that is not among the initial members. */
+    /** Configures a node that joins an existing cluster instead of being an initial member. */
     public TestSettings joins(RaftSettings.JoinState state) {
         founders = Optional.empty();
         joinState = state;

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: no damage to a log goes unnoticed at a start, and no unfinished write keeps a node from starting. Method: Ratis's own
- * class writes the segments; then bits are flipped, sectors emptied and files taken away.
+ * Checks that startup detects any log corruption, but tolerates an incomplete last write. The tests write segments with
+ * Ratis, and then flip bits, zero sectors or delete files.
  */
 class LogCheckTest {
     private static final String CLUSTER = new UUID(1, 2).toString();
@@ -41,7 +41,7 @@ class LogCheckTest {
     private Path current;
     private Path open;
 
-    /** Where each entry of the open segment begins, and at last where the last one ends. */
+    /** The start offset of each entry in the open segment, followed by the end offset of the last entry. */
     private final List<Integer> borders = new ArrayList<>();
 
     @BeforeEach
@@ -52,7 +52,7 @@ class LogCheckTest {
         write("log_5-9", 5, 5, 100);
         open = write("log_inprogress_10", 10, 6, 700);
         byte[] bytes = Files.readAllBytes(open);
-        Files.write(open, Arrays.copyOf(bytes, SEGMENT_BYTES)); // closed, the file was cut to its length
+        Files.write(open, Arrays.copyOf(bytes, SEGMENT_BYTES)); // closing had truncated the file
     }
 
     @Test
@@ -60,7 +60,7 @@ class LogCheckTest {
         assertAccepted(Files.readAllBytes(open));
     }
 
-    /** All bits of the lengths and checksums, and some of those between. */
+    /** Flips every bit of the entry lengths and checksums, and a sample of the payload bits. */
     @Test
     void refusesFlippedBitsInTheOpenSegment() throws Exception {
         byte[] intact = Files.readAllBytes(open);
@@ -104,7 +104,7 @@ class LogCheckTest {
         }
     }
 
-    /** Whatever sectors the disk had written when the power failed. */
+    /** Covers every incomplete subset of sectors that the disk may have written before a power failure. */
     @Test
     void truncatesALastEntryWithMissingSectors() throws Exception {
         byte[] intact = Files.readAllBytes(open);
@@ -144,7 +144,7 @@ class LogCheckTest {
         }
     }
 
-    /** It may have been acknowledged, since a later one is there. */
+    /** The corrupt entry may have been acknowledged, because a later entry follows it. */
     @Test
     void refusesAZeroedSectorBeforeIntactEntries() throws Exception {
         byte[] damaged = Files.readAllBytes(open);
@@ -164,7 +164,7 @@ class LogCheckTest {
         assertThatThrownBy(this::check).hasMessageContaining("it has an invalid segment header");
     }
 
-    /** Ratis was killed when it had shortened a closed segment, and before it could rename it. */
+    /** Simulates a crash after Ratis truncated a closed segment, but before it renamed the file. */
     @Test
     void finishesATruncationThatRatisHadBegun() throws Exception {
         Files.delete(open);
@@ -209,7 +209,7 @@ class LogCheckTest {
         assertAccepted(new byte[0]);
     }
 
-    /** A cluster of one has applied its configuration from its own log. */
+    /** A single-node cluster can only have applied its configuration from its own log, so that entry must exist. */
     @Test
     void refusesALogThatEndsBeforeTheLastAppliedEntry() throws Exception {
         RaftConfigurationProto.Builder alone = RaftConfigurationProto.newBuilder()
@@ -235,14 +235,14 @@ class LogCheckTest {
         try (AppliedIndexFile applied =
                 new AppliedIndexFile(storage.resolve("raft").resolve(CLUSTER))) {
             applied.entryApplied(15);
-            applied.entryApplied(11); // once more, after a start
+            applied.entryApplied(11); // replayed after a restart
         }
         assertAccepted(Files.readAllBytes(open));
 
         assertNoticesThatTheEndIsLost(15);
     }
 
-    /** The disk need not have it when the power fails. */
+    /** A power failure may leave the applied index file partially written. */
     @Test
     void ignoresAnIncompleteNote() throws Exception {
         for (byte[] note : new byte[][] {new byte[0], new byte[7], new byte[16]}) {

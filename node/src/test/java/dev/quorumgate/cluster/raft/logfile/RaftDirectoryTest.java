@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a node never starts without its vote or its log, and always starts when neither can be there yet. */
+/**
+ * Checks that a node does not start if it has lost its vote or its log, but does start if they cannot have been written
+ * yet.
+ */
 class RaftDirectoryTest {
     private static final String CLUSTER = "b8e19e6e-b9e4-3e20-95e8-20afa943816e";
 
@@ -74,7 +77,7 @@ class RaftDirectoryTest {
         assertThat(directory.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' with the log");
     }
 
-    /** Ratis deletes the log when a snapshot of the leader goes further. */
+    /** Ratis deletes the local log when it installs a newer snapshot from the leader. */
     @Test
     void allowsAnEmptyLogAfterASnapshotFromTheLeader() throws IOException {
         directory.prepare();
@@ -88,7 +91,7 @@ class RaftDirectoryTest {
         assertThat(directory.missing(true)).isEmpty();
     }
 
-    /** The configuration comes with the first part of a snapshot. */
+    /** The cluster configuration arrives with the first chunk of a snapshot. */
     @Test
     void allowsAnInterruptedFirstSnapshot() throws IOException {
         directory.prepare();

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: Ratis takes directories that were made by hand, of a snapshot and without a log, as its own. Method: real Ratis, several
- * members in this process.
+ * Checks that Ratis accepts storage directories that we create from a snapshot, without a log. Runs real Ratis members
+ * in this process.
  */
 @Tag("slow")
 class RaftStorageInitializerTest {

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Goal: a node never falls back to older members, whatever has happened to Ratis's file with them. Method: a real node that
- * gets another port at each start, so that its flags differ from its stored members.
+ * Checks that a node never reverts to an older membership, whatever happens to Ratis's configuration file. A real node
+ * gets a new port at each startup, so that its flags differ from its stored membership.
  */
 @Tag("slow")
 class StoredConfigurationTest {
@@ -45,7 +45,10 @@ class StoredConfigurationTest {
         OUTDATED
     }
 
-    /** Each start appends a configuration, so the stored one is not the first. */
+    /**
+     * Starts the node twice. Each startup appends a configuration entry, so the stored configuration is not the initial
+     * one.
+     */
     @BeforeAll
     static void runTwice() throws Exception {
         for (int seed = 1; seed <= 2; seed++) {
@@ -138,7 +141,7 @@ class StoredConfigurationTest {
         }
     }
 
-    /** The node has taken a snapshot at its stop. */
+    /** Deletes all log segments. The state survives in the snapshot that the node took at shutdown. */
     private void deleteLog() throws IOException {
         for (LogSegmentFile segment : LogSegmentFile.in(file(""))) {
             WorkingCopy.delete(segment.path());

@@ -11,7 +11,7 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: each listed node can be added, and is running at its address. */
+/** Checks that the list of joining nodes contains only nodes that can be added and that still run at their address. */
 class JoiningNodesTest {
     private static final Member FOUNDER = new Member(NodeId.of("n1"), "h1:1", "h1:2");
 

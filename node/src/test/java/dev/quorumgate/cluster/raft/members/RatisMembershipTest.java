@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: members are added and removed one at a time, under any leader, and all voters have the same data.
+ * Checks that members are added and removed one at a time, under any leader, and that all voters have the same data.
  */
 @Tag("slow")
 class RatisMembershipTest {
@@ -76,7 +76,7 @@ class RatisMembershipTest {
                     cluster.members().without(cluster.members().named(name).orElseThrow()));
         }
 
-        // Two are left, and a majority of two is both.
+        // Two voters remain, so the quorum needs both.
         cluster.push();
         assertThat(cluster.readOf(coming)).isEqualTo(cluster.pushes());
     }
@@ -111,7 +111,7 @@ class RatisMembershipTest {
         await().until(node::isMember);
         assertThat(cluster.members().voters()).hasSize(3).contains(coming);
         cluster.stop(cluster.members().named("n1").orElseThrow());
-        cluster.push(); // the new one is needed for that
+        cluster.push(); // the quorum needs the new member
         await().untilAsserted(() -> assertThat(cluster.readOf(coming)).isEqualTo(cluster.pushes()));
     }
 
@@ -120,7 +120,7 @@ class RatisMembershipTest {
         Member leaving = cluster.follower();
         NodeId before = leaving.id();
         cluster.stop(leaving);
-        // Nothing is written meanwhile: it has all that there is.
+        // Nothing is written during the move, so the member's log is up to date.
         Member moved = TestSettings.member(before + "~00000001");
         RaftNode node =
                 cluster.start(new TestSettings(moved, cluster.storage(leaving)).joins(RaftSettings.JoinState.MOVING));
@@ -166,7 +166,7 @@ class RatisMembershipTest {
         assertThat(cluster.faultsOf(listener).get(0)).startsWith("REMOVED this node, n4, was removed");
     }
 
-    /** Ratis lets it wait then, for ever. */
+    /** Ratis waits forever if a member's log ends with the joint configuration of its removal. */
     @Tag("long")
     @Test
     void learnsItsRemovalFromTheFirstHalfOfAChange() throws Exception {
@@ -200,7 +200,7 @@ class RatisMembershipTest {
         cluster.awaitAllPushes(fourth);
     }
 
-    /** Without a change of the leader, this one would go on for ever, and no other one could be made. */
+    /** Without a leader change, the membership change would hang forever and block all later changes. */
     @Tag("long")
     @Test
     void endsAChangeWhoseNewMemberGetsNoEntries() throws Exception {
@@ -214,7 +214,10 @@ class RatisMembershipTest {
         cluster.change(cluster.members().adding(cluster.newcomer("n4")));
     }
 
-    /** Does what Ratis does by itself when the next entry for a member is deleted just as it is read. */
+    /**
+     * Stops a member's log appender, as Ratis does when the next entry is deleted while being read. Returns false if
+     * the member has no appender.
+     */
     private static boolean endSender(RaftNode leader, NodeId to) throws ReflectiveOperationException {
         Object state = ((AtomicReference<?>) valueOf(valueOf(ratisOf(leader), "role"), "leaderState")).get();
         Method senders = state.getClass().getDeclaredMethod("getLogAppenders");
@@ -238,7 +241,7 @@ class RatisMembershipTest {
         return Objects.requireNonNull(field.get(owner));
     }
 
-    /** A founder that fell back to the initial members could form a second quorum. */
+    /** An initial member that reverted to the bootstrap membership could form a second quorum. */
     @Test
     void aFounderKeepsTheStoredMembersWhenRatisDropsItsConfigurations() throws Exception {
         Member founder = cluster.follower();
@@ -271,7 +274,7 @@ class RatisMembershipTest {
         assertThat(cluster.members().nonVoters()).containsExactly(fourth);
     }
 
-    /** Ratis would make that change, and could split the cluster when the leader changes in the middle of it. */
+    /** Ratis would change two voters at once, which can split the cluster if the leader changes midway. */
     @Test
     void refusesAChangeOfTwoVotersAtOnce() throws Exception {
         Member fourth = cluster.newcomer("n4");
@@ -287,7 +290,7 @@ class RatisMembershipTest {
         assertThat(cluster.members().voters()).hasSize(4);
     }
 
-    /** Ratis finds that out too late, and would make no change any more. */
+    /** Ratis detects duplicate names too late, and then accepts no further membership changes. */
     @Test
     void refusesTwoMembersWithOneName() throws Exception {
         Member fourth = cluster.newcomer("n4");
@@ -318,8 +321,7 @@ class RatisMembershipTest {
         long last = leader.status().orElseThrow().appliedIndex();
         await().until(() -> cluster.statusOf(gone).appliedIndex() >= last);
         cluster.stop(gone);
-        // Without a thread of its own, the request to the member fails before Ratis looks at it. Otherwise that is a
-        // race.
+        // A direct executor makes the request fail before Ratis inspects it, which is otherwise a race.
         Object ratis = ratisOf(leader);
         Field executor = ratis.getClass().getDeclaredField("serverExecutor");
         executor.setAccessible(true);

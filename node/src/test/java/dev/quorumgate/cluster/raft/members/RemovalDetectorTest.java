@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Goal: nobody counts as removed for ever by a change that may not have been made. */
+/** Checks that a membership change that may be uncommitted never marks a node as permanently removed. */
 class RemovalDetectorTest {
     private final List<NodeFaults.Fault> faults = new CopyOnWriteArrayList<>();
 

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Goal: an index is given only when no later leader can exist. Method: voters that answer when the test says so. */
+/**
+ * Checks that a read index is confirmed only if no newer leader can exist. The test controls when each voter responds.
+ */
 class ReadIndexRoundsTest {
     private static final Member SELF = new Member("n1", "host1", 1, 2);
     private static final Member SECOND = new Member("n2", "host2", 1, 2);
@@ -183,7 +185,10 @@ class ReadIndexRoundsTest {
             take(voter).completeExceptionally(new IllegalStateException("unreachable"));
         }
 
-        /** The latest question to this voter: answers to earlier rounds are of no interest any more. */
+        /**
+         * Removes the latest request to the voter, and returns its response future. Requests from earlier rounds no
+         * longer matter.
+         */
         private CompletableFuture<Long> take(String voter) {
             for (int i = questions.size() - 1; i >= 0; i--) {
                 if (questions.get(i).voter.equals(voter)) {

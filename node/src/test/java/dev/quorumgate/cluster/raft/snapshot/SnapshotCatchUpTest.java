@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: a snapshot replaces the log that has been deleted, and no member runs with a gap between the two. */
+/**
+ * Checks that a follower receives a snapshot in place of deleted log entries, and that no member runs with a gap
+ * between its snapshot and its log.
+ */
 @Tag("slow")
 class SnapshotCatchUpTest {
     @AutoClose
@@ -91,7 +94,9 @@ class SnapshotCatchUpTest {
                 .hasMessageContainingAll("starts at index", "the newest snapshot ends at -1");
     }
 
-    /** Returns an index that the snapshots of these members include. */
+    /**
+     * Pushes groups, and compacts the logs of the given members. Returns a log index that all their snapshots include.
+     */
     private long pushAndDeleteTheLog(List<Member> members) throws Exception {
         cluster.push();
         // Ratis deletes only closed segments, and a new term closes one.
