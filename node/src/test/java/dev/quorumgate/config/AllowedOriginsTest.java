@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: {@code --web.cors.origin} matches whole origins, and names only those that are written out. */
+/**
+ * Checks that {@code --web.cors.origin} matches whole origins, and that only literal origins count as explicitly
+ * listed.
+ */
 class AllowedOriginsTest {
     @ParameterizedTest(name = "{0} and {1}")
     @CsvSource(delimiter = ';', textBlock = """

@@ -15,10 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The names and addresses that a node derives from few flags, on machines with different hosts files. */
+/**
+ * Checks the member names and addresses that a node derives from minimal flags, on machines with different hosts files.
+ */
 class ClusterFlagsTest {
 
-    /** The ways in which the machine host2, with the address 10.0.0.2, resolves its own name. */
+    /** Fake machines named host2, with the address 10.0.0.2, that differ in how they resolve their own host name. */
     enum Hosts implements Machine {
         DEBIAN(Location.LOOPBACK),
         DNS(Location.INTERFACE),

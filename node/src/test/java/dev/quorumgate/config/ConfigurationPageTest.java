@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code docs/configuration.md} lists the flags as they are. Method: its table is generated here and compared. After a change of a
- * flag, copy {@code node/target/configuration.md} there.
+ * Checks that the flag table in {@code docs/configuration.md} matches the declared flags. After changing a flag, run
+ * this test and copy the generated {@code node/target/configuration.md} to {@code docs}.
  */
 class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/configuration.md");

@@ -206,7 +206,10 @@ class NodeConfigReaderTest {
         assertThat(read().cluster().tls()).isEmpty();
     }
 
-    /** As of variables that are not set: who gives the flags does not want to do without TLS. */
+    /**
+     * Empty TLS flags can result from unset variables. An operator who passes these flags does not intend to disable
+     * TLS.
+     */
     @Test
     void refusesEmptyTlsFileNames() {
         assertThatThrownBy(() -> read("--cluster.tls-cert-file=", "--cluster.tls-key-file=", "--cluster.tls-ca-file="))
@@ -246,7 +249,7 @@ class NodeConfigReaderTest {
                         "--push.max-body-size: expected a size such as 512KiB or 8MiB, from 1 KiB to 256 MiB, got"
                                 + " '8MegaByte'"),
                 arguments(
-                        "--raft.snapshot-log-size=17179869185GiB", // by 1 GiB more than a long can count
+                        "--raft.snapshot-log-size=17179869185GiB", // overflows a long, wrapping to 1 GiB
                         "--raft.snapshot-log-size: expected a size such as 512KiB or 8MiB, from 256 KiB to 64 GiB,"
                                 + " got '17179869185GiB'"),
                 arguments(

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a directory made of a backup holds what the backup holds, for another cluster; a backup that is not what it says makes no
- * directory. Method: real files; that Ratis takes such directories is shown by {@code RaftStorageInitializerTest}.
+ * Checks that a restored data directory has the backup's content under a new cluster ID, and that an invalid backup
+ * creates no directory. {@code RaftStorageInitializerTest} checks that Ratis accepts restored directories.
  */
 class BackupRestorerTest {
     private static final Member N1 = new Member("n1", "127.0.0.1", 9191, 9192);
@@ -111,7 +111,8 @@ class BackupRestorerTest {
     }
 
     /**
-     * Members of the old cluster still call it by its name, and must not make it refuse pushes, as they would an empty node.
+     * Members of the old cluster may still poll a restored node by name. Unlike an empty node, it must keep accepting
+     * pushes.
      */
     @Test
     void knowsThatASurvivingNodeHasData() throws IOException {
@@ -162,7 +163,7 @@ class BackupRestorerTest {
         assertThat(identity(storage)).isEqualTo(before);
     }
 
-    /** File systems put a directory into their root that is not for everybody to read. */
+    /** File systems create a {@code lost+found} directory in their root, which not every user can read. */
     @Test
     void keepsOtherFilesInTheRootOfAVolume() throws IOException {
         Path found = Files.createDirectories(storage.resolve("lost+found"));
@@ -225,7 +226,7 @@ class BackupRestorerTest {
         }
     }
 
-    /** The node that starts with the directory runs as a different user. */
+    /** The node may run as a different user than the restore command. */
     @Test
     void restoredFilesBelongToTheOwnerOfTheDirectory() throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: only root gives files to others");

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a rewound backup is the one that a correct clock would have produced. */
+/**
+ * Checks that rewinding a backup whose timestamps are in the future yields the state that a correct clock would have
+ * produced.
+ */
 class BackupRewindTest {
     private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
     private static final Instant FUTURE = NOW.plus(Duration.ofDays(30));
@@ -44,7 +47,9 @@ class BackupRewindTest {
     @TempDir
     Path temp;
 
-    /** The ids of open runs are left out, because those of deleted groups stay as they are. */
+    /**
+     * The comparison ignores the IDs of unfinished runs, because rewinding leaves them unchanged for deleted groups.
+     */
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11})
@@ -140,7 +145,7 @@ class BackupRewindTest {
         server.ask("PUT", "/metrics/job/" + job, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The first entry freezes cluster time. */
+    /** Replays the log with cluster time frozen at {@code timeNanos} by an initial empty entry. */
     private static StateView replayed(List<Batch> log, long timeNanos) {
         StateView groups = CommandExecutor.apply(
                         StateView.EMPTY,

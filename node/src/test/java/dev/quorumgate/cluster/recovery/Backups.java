@@ -17,14 +17,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Backup files for tests, of seeded logs. */
+/** Creates backup files for tests from seeded random logs. */
 final class Backups {
     static final String CLUSTER = "11111111-1111-1111-1111-111111111111";
     static final long TERM = 7;
 
     private Backups() {}
 
-    /** What a node holds after the log of {@code seed}. */
+    /** Returns the state that results from applying the random log for {@code seed}. */
     static StateView stored(int seed) {
         StateView groups = StateView.EMPTY;
         for (Batch batch : log(seed)) {
@@ -37,7 +37,7 @@ final class Backups {
         return new RandomLog(seed, 20).batchesWithHistory(80);
     }
 
-    /** Writes a backup of that into {@code file}. */
+    /** Writes a backup of the random state for {@code seed}. */
     static void write(int seed, Path file) throws IOException {
         write(stored(seed), file);
     }
@@ -63,7 +63,7 @@ final class Backups {
                         List.of()));
     }
 
-    /** Writes a backup of that which says that it is of something else. */
+    /** Writes a backup of the state with the given manifest, which may deliberately contradict the content. */
     static void write(StateView groups, Path file, BackupManifest manifest) throws IOException {
         Path scratch = Files.createTempDirectory(file.getParent(), "scratch");
         Path checkpoint = scratch.resolve("checkpoint");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: a backup that an earlier version made can be restored today. Method: files recorded by those versions. */
+/** Checks that backup files recorded by earlier versions can still be restored. */
 class PreviousBackupsTest {
     private static final Path FORMATS = Path.of("src/test/resources/formats");
 
@@ -35,7 +35,7 @@ class PreviousBackupsTest {
         BackupRestorer restore = BackupRestorer.alone(
                 version.resolve("backup.qgb"), temp.resolve("data"), new Member("n1", "127.0.0.1", 1, 2));
 
-        restore.run(); // and reads what it has written
+        restore.run(); // also reads back the restored data
 
         assertThat(HexFormat.of().toHexDigits(restore.facts().hash()))
                 .isEqualTo(Files.readString(version.resolve("data-hash.txt")).strip());

@@ -14,7 +14,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the plan takes the best and promises no more than it can keep. */
+/**
+ * Checks that a recovery plan selects the most up-to-date data directory, and never understates the possible data loss.
+ */
 class RecoveryPlanTest {
     private static final List<String> THREE = List.of("n1", "n2", "n3");
 
@@ -67,7 +69,7 @@ class RecoveryPlanTest {
         assertThat(names(plan.missing())).containsExactly("n2", "n3");
     }
 
-    /** Two of four are no majority, but no majority of four can be without both. */
+    /** Two of four voters are not a quorum, but every quorum includes at least one of the two. */
     @Test
     void knowsWhenAMajorityMustHaveLeftData() throws Exception {
         List<String> four = List.of("n1", "n2", "n3", "n4");
@@ -101,7 +103,9 @@ class RecoveryPlanTest {
         assertThat(names(plan.configuration().voters())).containsExactly("n1", "n4", "n5");
     }
 
-    /** n4 is to take the place of n3: n2 and n3 may have agreed without ever having heard of that. */
+    /**
+     * While n4 is replacing n3, nodes n2 and n3 may have committed entries without ever seeing the membership change.
+     */
     @Test
     void asksOldAndNewVotersDuringAChange() throws Exception {
         ClusterConfiguration exchange =

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the directory of a dead node is read to its last entry, and the new directory has the content that the plan promises.
- * Method: real Ratis writes the directory, which is copied while it runs, as after a crash.
+ * Checks that recovery reads a dead node's data directory up to its last entry, and that the new directory matches the
+ * plan. The directory is copied from a running Ratis node to simulate a crash.
  */
 @Tag("slow")
 class RecoveryTest {
@@ -173,7 +173,7 @@ class RecoveryTest {
         assertThat(link.resolve("identity")).exists();
     }
 
-    /** {@code BadDayTest} recovers such a directory. */
+    /** {@code BadDayTest} covers the full recovery of a data directory that is the root of a volume. */
     @Test
     void keepsTheOldContentOfAVolumeInsideIt() throws Exception {
         Path root = Path.of("/dev/shm");
@@ -219,13 +219,13 @@ class RecoveryTest {
         assertThat(beside()).containsExactly("data", "running");
     }
 
-    /** An unreadable snapshot may be intact, and an older one would lose its data. */
+    /** An unreadable snapshot may be intact, so falling back to an older snapshot could lose data. */
     @Test
     void makesNoPlanWhenASnapshotIsUnreadableButNotDamaged() throws Exception {
         List<Path> manifests = under(data, "/sm/snapshot\\.\\d+_\\d+/MANIFEST-\\d+");
         Path newest = manifests.get(manifests.size() - 1);
         Files.delete(newest);
-        Files.createSymbolicLink(newest, newest); // not for root to read either
+        Files.createSymbolicLink(newest, newest); // unreadable even for root
 
         assertThatThrownBy(this::plan)
                 .isNotInstanceOf(CorruptStoreException.class)
@@ -262,7 +262,7 @@ class RecoveryTest {
         assertThat(open).hasSize(end - 2);
     }
 
-    /** As when the operator took the nodes for broken that only had to be started. */
+    /** Protects an operator who tries to recover nodes that only need a restart. */
     @Test
     void refusesWithAMajorityPresentUnlessTheClusterIsNamed() {
         String directoryName = data.toString();
@@ -316,7 +316,7 @@ class RecoveryTest {
 
         assertThat(plan.best().damage()).anySatisfy(what -> assertThat(what).contains("is unusable"));
         assertThat(plan.holdsAllAcknowledged()).isFalse();
-        // The log before the newest snapshot may be gone: then the plan ends where that is so, and says it.
+        // The log before the newest snapshot may have been deleted. The plan then ends at the gap, and reports it.
         assertThat(plan.last().index()).isLessThanOrEqualTo(last.position().appliedIndex());
         assertThat(plan.last().index() == last.position().appliedIndex()
                         || plan.best().damage().stream().anyMatch(what -> what.contains("missing")))
@@ -358,7 +358,10 @@ class RecoveryTest {
         assertThat(replayed()).isEqualTo(intact);
     }
 
-    /** The preallocated rest is zero, so the last byte that is not lies in the last entry. */
+    /**
+     * Returns the offset after the segment's last nonzero byte. That byte belongs to the last entry, because
+     * preallocated space is zero.
+     */
     private static long endOfEntries(Path segment) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "r")) {
             long at = file.length() - 1;
@@ -400,7 +403,7 @@ class RecoveryTest {
         }
     }
 
-    /** The names beside the directory, and its own. */
+    /** Returns the sorted names of the data directory and its siblings. */
     private List<String> beside() throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.map(each -> each.getFileName().toString()).sorted().toList();
@@ -418,7 +421,7 @@ class RecoveryTest {
         return lines.subList(1, lines.size());
     }
 
-    /** Sizes of all files below a directory. */
+    /** Returns the size of each file below the directory, by relative path. */
     private static Map<String, Long> files(Path path) throws IOException {
         Map<String, Long> sizes = new TreeMap<>();
         try (Stream<Path> all = Files.walk(path)) {

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a new cluster is made when the old one cannot be at work any more, and only then. The directory of n3 is here. */
+/**
+ * Checks that recovery is allowed exactly when the old cluster cannot have a quorum. Of five voters, only n3's data
+ * directory is available.
+ */
 class RunningVotersTest {
     private static final List<Member> VOTERS = List.of(voter("n1"), voter("n2"), voter("n3"), voter("n4"), voter("n5"));
 

@@ -21,9 +21,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a recovery skips the commands that fail, and nothing else.
- *
- * <p>Method: the real state machine behind a wrapper that throws.
+ * Checks that recovery skips only the commands that fail. Runs the real state machine behind a wrapper that injects
+ * failures.
  */
 class SkippingExecutorTest {
     private static final GroupingKey BAD = GroupingKey.ofJob("bad");

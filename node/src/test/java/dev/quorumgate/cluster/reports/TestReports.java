@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The member table of n1, with a clock that the test advances. */
+/** A fixture with the status reports that node n1 has collected from its peers, and a clock that the test advances. */
 public final class TestReports {
     public static final NodeId SELF = NodeId.of("n1");
 
@@ -38,7 +38,7 @@ public final class TestReports {
         table.failed(NodeId.of(member), nanos);
     }
 
-    /** The rows of n2, n3 and n4. */
+    /** Returns the current status of the peers n2, n3 and n4. */
     public List<MemberStatus> rows() {
         return table.snapshot(SampleReport.MEMBERS, SELF);
     }

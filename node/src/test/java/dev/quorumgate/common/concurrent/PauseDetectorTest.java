@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a pause is detected immediately, whichever clock shows it. Method: clocks that the test sets. */
+/**
+ * Checks, with fake clocks, that a process pause is detected immediately from either the monotonic clock or the wall
+ * clock.
+ */
 class PauseDetectorTest {
     private static final Duration SHORTLY = Duration.ofSeconds(2);
 

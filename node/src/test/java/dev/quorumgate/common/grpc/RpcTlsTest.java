@@ -38,9 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: members can call all services, operators those for operators, and others none.
- *
- * <p>Method: the real port with certificates of two authorities, and a call of each service by each kind of client.
+ * Checks that members can call all gRPC services, operators only the admin service, and other clients none. Runs a real
+ * server with separate CAs for members and operators.
  */
 @Tag("slow")
 class RpcTlsTest {
@@ -131,7 +130,7 @@ class RpcTlsTest {
                 .hasValueSatisfying(reason -> assertThat(reason).contains("does not accept this node's certificate"));
     }
 
-    /** A session may be resumed for hours, without another check by the trust manager. */
+    /** A TLS session can be resumed for hours without another check by the trust manager. */
     @Test
     void refusesAnUntrustedCertificateOnSessionResumption() throws IOException {
         Path both = temp.resolve("both.crt");

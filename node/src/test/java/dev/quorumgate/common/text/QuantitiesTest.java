@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class QuantitiesTest {
-    /** The texts on the right are what Go makes of those on the left. */
+    /** Each expected string is Go's output for the parsed input duration. */
     @ParameterizedTest(name = "{0} is {1}")
     @CsvSource({
         "0,0s",

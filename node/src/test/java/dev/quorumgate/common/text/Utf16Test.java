@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: no two names that differ in memory are one in the log. */
+/**
+ * Checks that lone surrogates are rejected, so that names that differ in memory cannot become equal when encoded for
+ * the Raft log.
+ */
 class Utf16Test {
     @ParameterizedTest
     @ValueSource(strings = {"\uD800", "\uDFFF", "a\uD83D", "\uDE00\uD83D", "\uD83D\uD83D\uDE00", "\uD83D\uDE00\uDE00"})

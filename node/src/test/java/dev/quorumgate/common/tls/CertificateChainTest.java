@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: a chain is valid exactly while the certificates that its peers need are valid. */
+/**
+ * Checks that a certificate chain is valid exactly while all the certificates that peers need to verify it are valid.
+ */
 class CertificateChainTest {
     @TempDir
     Path directory;

@@ -18,7 +18,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A certificate with its key, for chains whose validity periods a test sets to the second. */
+/** A test certificate and its key pair, for building chains whose validity periods are exact to the second. */
 public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
     public static DatedCertificate root(String name) throws Exception {
         KeyPair keys = newKeys();
@@ -26,7 +26,7 @@ public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
         return sign(subject, keys, subject, keys, inDays(-100), inDays(1000));
     }
 
-    /** Issues a certificate that expires in this many days, which may be negative. */
+    /** Issues a certificate that expires in {@code days} days. A negative value gives an expired certificate. */
     public DatedCertificate issue(String name, int days) throws Exception {
         return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), inDays(-100), inDays(days));
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: valid new files are used, and unusable ones are reported with the reason. */
+/** Checks that changed TLS files are reloaded if they are valid, and otherwise reported with the reason. */
 @Tag("slow")
 class ReloadingTlsTest {
     @TempDir
@@ -118,7 +118,7 @@ class ReloadingTlsTest {
                 .doesNotThrowAnyException();
     }
 
-    /** A handshake first asks for the certificate and then for the key. A change in between must not mix two pairs. */
+    /** A handshake requests the certificate and then the key. A reload in between must not mix two key pairs. */
     @Test
     void keepsTheKeyPairOfAHandshakeInProgress() throws IOException {
         ReloadingTls tls = ReloadingTls.open(ca.files("n1"));

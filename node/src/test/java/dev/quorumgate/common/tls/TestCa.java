@@ -18,7 +18,10 @@ public final class TestCa {
         this.directory = directory;
     }
 
-    /** Certificates for each name as the script takes them, valid for so many days. */
+    /**
+     * Issues a certificate for each name, valid for {@code days} days. Names use the {@code scripts/test-ca} syntax,
+     * such as {@code n1} or {@code n1=host,10.0.0.1}.
+     */
     public TestCa sign(int days, String... names) {
         List<String> command = new ArrayList<>(List.of(SCRIPT.toString(), "--days=" + days, directory.toString()));
         command.addAll(Arrays.asList(names));
@@ -42,7 +45,7 @@ public final class TestCa {
         return directory.resolve("ca.crt");
     }
 
-    /** A certificate with its key, held against this authority. */
+    /** Returns the paths of the named certificate, its key, and this CA's certificate. */
     public PemFiles files(String name) {
         return new PemFiles(directory.resolve(name + ".crt"), directory.resolve(name + ".key"), caCerts());
     }

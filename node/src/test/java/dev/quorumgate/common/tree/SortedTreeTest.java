@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: the tree is a sorted map, and old versions stay as they were. Method: random writes beside a TreeMap. */
+/**
+ * Checks that the tree behaves as a sorted map whose old versions never change, by comparing it with a {@link TreeMap}
+ * under random writes.
+ */
 class SortedTreeTest {
     static IntStream seeds() {
         return IntStream.range(0, 200);
@@ -35,7 +38,7 @@ class SortedTreeTest {
 
         for (int step = 0; step < keys * 3; step++) {
             int key = random.nextInt(keys);
-            // Phases that mostly insert and phases that mostly remove, so that nodes split and join.
+            // Alternate insert-heavy and removal-heavy phases, so that nodes split and merge.
             boolean insert = random.nextInt(4) >= (step / keys % 2 == 0 ? 1 : bias);
             if (insert) {
                 expected.put(key, "v" + step);

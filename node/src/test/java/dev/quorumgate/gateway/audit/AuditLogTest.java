@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Goal: a command in steps is logged although its node does not see it end. */
+/** Checks that a multi-step command appears in the audit log even if the receiving node never sees it complete. */
 class AuditLogTest {
     private static final Actor ACTOR = new Actor("audit-log-test", "here");
 
@@ -86,7 +86,7 @@ class AuditLogTest {
         return new CommandAppender((step, waited, isWanted) -> outcomes.next()).append(client, command);
     }
 
-    /** Other tests write to the same logger. */
+    /** Returns only this test's audit log lines, because other tests write to the same logger. */
     private List<String> lines() {
         synchronized (log) {
             return log.list.stream()

@@ -19,7 +19,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a follower never counts as a copy of what it has not written, and does not make its leader begin anew without need. */
+/**
+ * Checks that a follower never acknowledges entries that it has not written, and does not make the leader resend
+ * entries needlessly.
+ */
 class AppendReplyInterceptorTest {
     private final RecordingCall<Object, Object> answered = new RecordingCall<>();
     private final List<AppendEntriesRequestProto> received = new ArrayList<>();
@@ -144,12 +147,12 @@ class AppendReplyInterceptorTest {
         assertThat(results()).containsExactly(AppendResult.SUCCESS, AppendResult.INCONSISTENCY);
     }
 
-    /** Or a leader whose connection broke would wait for an acknowledgement that never comes. */
+    /** Without this acknowledgment, a leader whose connection broke would wait forever for the lost reply. */
     @Test
     void aHeartbeatAcknowledgesTheEntryBeforeIt() {
         leader.onMessage(heartbeatBehind(5));
         call.get().sendMessage(heartbeatAnswer());
-        leader.onMessage(heartbeatBehind(6)); // which is not on disk yet
+        leader.onMessage(heartbeatBehind(6)); // entry 6 is not on disk yet
         call.get().sendMessage(heartbeatAnswer());
 
         assertThat(matchIndices()).containsExactly(5L, -1L);

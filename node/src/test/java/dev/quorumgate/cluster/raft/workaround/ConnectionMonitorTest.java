@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Goal: Ratis gets new connections to a member when the old ones may be dead, and not more often than needed. */
+/**
+ * Checks that Ratis reconnects to a member when the existing connections may be dead, and no more often than needed.
+ */
 class ConnectionMonitorTest {
     private static final Member MEMBER = new Member(NodeId.of("n2"), "n2:9191", "n2:9192");
 
@@ -55,7 +57,10 @@ class ConnectionMonitorTest {
         assertThat(watch.periodMillis()).isEqualTo(1000);
     }
 
-    /** The leader was the first to get through, and the connections to the others are as dead. */
+    /**
+     * After a partition, the leader may reach this node first, while the connections to the other members are still
+     * dead.
+     */
     @Test
     void remembersUnreachableMembersAcrossElections() {
         connects = false;

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Goal: entries that take the place of others count only when they are written. Method: the calls of Ratis's log and of its writer. */
+/**
+ * Checks that entries that replace truncated entries count as flushed only once they are written. The tests simulate
+ * the calls from the Ratis log and its writer thread.
+ */
 class FlushIndexCorrectorTest {
     private final FlushIndexCorrector dropped = new FlushIndexCorrector();
 
@@ -14,7 +17,7 @@ class FlushIndexCorrectorTest {
         assertThat(dropped.onDisk(20)).isEqualTo(20);
 
         CompletableFuture<Void> done = dropped.dropFrom(11);
-        dropped.flush(); // of earlier entries
+        dropped.flush(); // flushes earlier entries
         assertThat(dropped.onDisk(20)).isEqualTo(10);
 
         done.get();

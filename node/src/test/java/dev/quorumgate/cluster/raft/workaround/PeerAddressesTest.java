@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class PeerAddressesTest {
-    /** The newcomer reads the old address in the log before it reads the new one. */
+    /** While catching up, the joining node reads the moved member's old address from the log before the new address. */
     @Test
     void aLeaderThatJoinedLaterReachesAMemberAtItsNewAddress(@TempDir Path directory) throws Exception {
         try (LocalCluster cluster = LocalCluster.of(directory, 1)) {

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the workarounds take effect on the Raft port of a real node, which their unit tests cannot show. Method: only n1 runs, and
- * the test sends it the requests of a leader.
+ * Checks that the Ratis workarounds take effect on the Raft port of a real node, which their unit tests cannot show.
+ * Only n1 runs, and the test acts as its leader.
  */
 @Tag("slow")
 class RaftPortFilterTest {
@@ -84,7 +84,10 @@ class RaftPortFilterTest {
         assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 2)), 1);
     }
 
-    /** With composed appends, Ratis drops a request that begins at the same index as one that it is still writing. */
+    /**
+     * With composed appends enabled, Ratis drops a request that starts at the same index as a request that is still
+     * being written.
+     */
     @Test
     void storesAllOfARequestThatOverlapsAPendingOne() throws Exception {
         assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 4)), 3);
@@ -97,7 +100,10 @@ class RaftPortFilterTest {
         assertAcknowledges(sendWhileTheLogHangs(entries(2, 2), entries(2, 2)), 1);
     }
 
-    /** Checks that neither request is acknowledged meanwhile, and returns the reply to the second one. */
+    /**
+     * Sends two requests while the follower's log writer is blocked, and asserts that neither is acknowledged. Returns
+     * the reply to the second request.
+     */
     @SuppressWarnings("try") // the log hangs for the duration of the block
     private CompletableFuture<AppendEntriesReplyProto> sendWhileTheLogHangs(
             AppendEntriesRequestProto.Builder first, AppendEntriesRequestProto.Builder second) throws Exception {
@@ -121,7 +127,7 @@ class RaftPortFilterTest {
                 .isEqualTo(new RaftProgress.Stage(index, false));
     }
 
-    /** The first entries of a log, none of which is committed. */
+    /** Builds an append request with the first {@code count} entries of a log, all uncommitted. */
     private static AppendEntriesRequestProto.Builder entries(long term, int count) {
         AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header("n1"))
@@ -144,7 +150,7 @@ class RaftPortFilterTest {
                         .setId(RaftGroupId.valueOf(LocalCluster.ID).toByteString()));
     }
 
-    /** Uses a new connection, as a leader does after a timeout. */
+    /** Sends the request over a new connection, as a leader does after a timeout. */
     private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto.Builder request) {
         CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(connect())

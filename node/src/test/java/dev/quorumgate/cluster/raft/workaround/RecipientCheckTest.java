@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: an empty directory in the place of a member that is gone never answers for it. */
+/** Checks that an empty node at a lost member's address never responds on behalf of that member. */
 class RecipientCheckTest {
     private static final NodeId SELF = NodeId.of("n3~0123abcd");
 

@@ -7,7 +7,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** A call on Ratis's port that leads nowhere, and what it was answered. */
+/** A fake gRPC server call for the Raft port that records its responses and closing status. */
 final class RecordingCall<Q, A> extends ServerCall<Q, A> {
     final List<A> sent = new ArrayList<>();
     final List<Status> closed = new ArrayList<>();

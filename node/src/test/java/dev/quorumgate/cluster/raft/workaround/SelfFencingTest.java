@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: a member that has stepped aside does not lead. This depends on a test hook that a new version of Ratis may stop calling. */
+/**
+ * Checks that a fenced member never acts as leader; the manual calls fencing stepping aside. Fencing depends on a test
+ * hook that a new Ratis version may stop calling.
+ */
 @Tag("slow")
 class SelfFencingTest {
     @AutoClose
@@ -55,7 +58,7 @@ class SelfFencingTest {
                 cluster.members().without(leader).without(lagging).voters().get(0);
         long term = cluster.statusOf(aside).term();
 
-        // Of the two survivors, only the one that is aside has the log to win an election.
+        // Of the two survivors, only the fenced member has a log recent enough to win an election.
         cluster.stepAside(aside);
         cluster.stop(leader);
         cluster.start(lagging);

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: a term that cannot be written costs neither the stored one nor the election. Method: a real node, and a directory in the
- * place of the temporary file.
+ * Checks that a failure to write a new term neither loses the stored term nor aborts the election. A directory at the
+ * temporary file's path makes a real node's writes fail.
  */
 @Timeout(60)
 @Tag("slow")
@@ -72,7 +72,7 @@ class VoteFileTest {
         Files.write(current().resolve("raft-meta"), new byte[0]);
         RaftDirectory directory = RaftDirectory.of(storage, CLUSTER.toString());
         assertThat(directory.missing(true)).isEmpty();
-        directory.prepare(); // for a directory of the first versions
+        directory.prepare(); // as for a data directory from an early version
 
         try (TestNode node = start()) {
             assertThat(node.read().byKey().size()).isEqualTo(1);

@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** An upgrade of Ratis relies on this page, so it must fit the code. */
+/**
+ * Checks that {@code docs/internals/ratis-workarounds.md} matches the code, because Ratis upgrades rely on that page.
+ */
 class WorkaroundsPageTest {
     private static final Path PAGE = Path.of("../docs/internals/ratis-workarounds.md");
     private static final Path CLASSES = Path.of("src/main/java/dev/quorumgate/cluster/raft/workaround");

@@ -39,10 +39,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: commands leave in shared entries, and each gets the one answer that is true. Method: a sender under test control. */
+/**
+ * Checks that commands are sent in batches, and that each command gets exactly one correct outcome. The test controls
+ * the result of each attempt.
+ */
 @Tag("slow")
 class BatcherTest {
-    /** A batch that was sent, for the test to answer. */
+    /** A batch that the batcher has sent, with the result future that the test completes. */
     private record Sent(Proposal proposal, CompletableFuture<ProposeResult> result) {
         int size() throws IOException {
             return CommandCodec.decode(0, ByteBuffer.wrap(proposal.entry()))
@@ -310,7 +313,9 @@ class BatcherTest {
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
-    /** Its client then sends it again, possibly through another node, and the first one must not be stored after that. */
+    /**
+     * A client retries a failed command, possibly through another node, so the original must not be stored afterward.
+     */
     @Test
     void neverRetriesACommandReportedAsNotStored() throws Exception {
         batcher.close();
@@ -331,7 +336,7 @@ class BatcherTest {
         List<Command> commands =
                 CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry())).commands();
         while (commands.contains(delete("early"))) {
-            // It was on its way when the time was up: then nobody knew.
+            // The command was in flight when it timed out, so its outcome is unknown.
             assertThatThrownBy(early::join).hasCauseInstanceOf(OutcomeUnknownException.class);
             next.result.complete(new ProposeResult.NotAppended("no leader"));
             next = next();
@@ -344,7 +349,7 @@ class BatcherTest {
         assertThat(late.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
-    /** Its client may have sent a newer push by another node. */
+    /** The client that cancelled the command may have sent a newer push through another node. */
     @Test
     void dropsACancelledCommandBeforeSending() throws Exception {
         List<Sent> underWay = fillThePipe();
@@ -374,7 +379,9 @@ class BatcherTest {
         assertGoesOnWithTheNext();
     }
 
-    /** It may be in the log already, so that nothing is known; but another try could only put it there later. */
+    /**
+     * The cancelled batch may already be in the log, so its outcome is unknown, but a retry could only store it late.
+     */
     @Test
     void doesNotRetryACancelledBatch() throws Exception {
         AtomicBoolean isWanted = new AtomicBoolean(true);
@@ -389,7 +396,7 @@ class BatcherTest {
         assertGoesOnWithTheNext();
     }
 
-    /** Another client of the same batch still waits, and must not bring an old push behind newer ones. */
+    /** A retry for the batch's remaining clients must not store a cancelled push after newer pushes. */
     @Test
     void retriesABatchWithoutItsCancelledCommands() throws Exception {
         List<Sent> underWay = fillThePipe();
@@ -425,7 +432,7 @@ class BatcherTest {
         CompletableFuture<Outcome> unknown = batcher.append(delete("unknown"));
         Sent second = next();
 
-        // The monotonic clock stands still with a suspended machine.
+        // The monotonic clock stops while the machine is suspended.
         now.set(new SuspendAwareInstant(0, 60_000));
         first.result.complete(new ProposeResult.NotAppended("no leader"));
         second.result.complete(new ProposeResult.Unknown("the leader went away"));
@@ -488,7 +495,7 @@ class BatcherTest {
                 .hasCauseInstanceOf(NotAppendedException.class)
                 .hasMessageContaining("this node is already holding 67 other pushes");
         Command small = TestPushes.failure(TestPushes.key("a"), "x".repeat(50_000));
-        for (int i = 0; i < 5; i++) { // the last ones are beyond what large ones may take
+        for (int i = 0; i < 5; i++) { // the last few exceed the budget for large commands
             assertThat(batcher.append(small)).isNotDone();
         }
     }
@@ -501,7 +508,10 @@ class BatcherTest {
         assertThat(sent).isEmpty();
     }
 
-    /** Pushes with limits and deletions by turns must not leave one by one. */
+    /**
+     * Alternating commands of different log formats, such as pushes with limits and deletions, must still share a
+     * batch.
+     */
     @Test
     void acceptsEntriesOfMixedFormats() throws Exception {
         List<Sent> underWay = fillThePipe();
@@ -521,7 +531,7 @@ class BatcherTest {
         }
     }
 
-    /** The others of its batch must not wait for the end of its time. */
+    /** The other commands in the batch must not wait for the unreadable command to time out. */
     @Test
     void isolatesTheCommandThatTheLeaderCannotRead() throws Exception {
         List<Sent> underWay = fillThePipe();
@@ -555,7 +565,7 @@ class BatcherTest {
         assertThat(last.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
-    /** An earlier leader may have been able to. */
+    /** A previous leader may have stored the batch that the current leader cannot read. */
     @Test
     void reportsAnUnknownOutcomeRatherThanAnUnreadableCommand() throws Exception {
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
@@ -628,7 +638,7 @@ class BatcherTest {
         assertThatThrownBy(() -> batcher.append(delete("b")).join()).hasCauseInstanceOf(NotAppendedException.class);
     }
 
-    /** Checks that what is sent after all this is a new command alone. */
+    /** Asserts that a new command is sent and accepted, with no earlier command in its batch. */
     private void assertGoesOnWithTheNext() throws Exception {
         CompletableFuture<Outcome> outcome = batcher.append(delete("next"));
         Sent next = next();
@@ -637,7 +647,10 @@ class BatcherTest {
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
-    /** Keeps batches under way until one has to wait: it is the first of the batch that comes next. */
+    /**
+     * Appends commands until the in-flight limit is reached, and returns the in-flight batches. The last command stays
+     * queued, and starts the next batch.
+     */
     private List<Sent> fillThePipe() throws InterruptedException {
         List<Sent> underWay = new ArrayList<>();
         while (true) {
@@ -656,7 +669,7 @@ class BatcherTest {
         return next;
     }
 
-    /** A sender whose attempts end only when the test ends them. */
+    /** A stub sender whose attempts complete only when the test completes them. */
     private abstract static class OnlySending implements Batcher.Sender {
         @Override
         public void withdraw(CompletableFuture<ProposeResult> attempt) {}

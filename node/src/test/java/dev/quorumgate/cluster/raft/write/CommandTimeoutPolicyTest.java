@@ -6,7 +6,9 @@ import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Goal: load causes no timeout, and a log that stands still causes one as early as without load. */
+/**
+ * Checks that load alone causes no command timeout, and that load does not delay the timeout when the log is stalled.
+ */
 class CommandTimeoutPolicyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
