@@ -5,7 +5,10 @@ import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Plays a scene three times. Its parameter is the distance from a limit: one below, none, and one above. For times, the unit is a nanosecond. */
+/**
+ * Runs a parameterized test with the offsets -1, 0 and 1, to cover the values just below, at and just above a limit.
+ * For time limits, the offset is in nanoseconds.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest
 @ValueSource(ints = {-1, 0, 1})

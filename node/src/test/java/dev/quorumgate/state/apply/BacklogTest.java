@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a command that takes several entries has the effect of one command, whatever happens between its steps. */
+/**
+ * Tests that a command spanning several log entries has the effect of a single command, regardless of what happens
+ * between the entries.
+ */
 @Tag("slow")
 class BacklogTest {
     private static final int GROUPS = 4000;

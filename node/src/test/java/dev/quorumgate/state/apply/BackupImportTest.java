@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: groups come back from a backup as if they had not been deleted, and nothing counts twice. */
+/** Tests that importing a backup restores groups as if they had never been deleted, without double counting. */
 class BackupImportTest {
     private static final GroupingKey KEY = GroupingKey.of(Map.of("job", "etl"));
 
@@ -328,7 +328,7 @@ class BackupImportTest {
                 .isEqualTo(groups.stream().map(BackupImportTest::content).toList());
     }
 
-    /** A backup has the records of a snapshot as they are. */
+    /** Reads snapshots instead of backup files, because a backup contains a snapshot's records unchanged. */
     @ParameterizedTest
     @ValueSource(strings = {"v0.1-log4", "v0.1-log5", "v0.1-log6", "v0.1-log7"})
     void importsTheRecordsOfEarlierVersions(String version, @TempDir Path temp) throws Exception {

@@ -38,7 +38,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: no entry holds the apply thread for long, whatever is stored. Method: {@link TestReplica} counts the work of each entry. */
+/**
+ * Tests that no log entry blocks the apply thread for long, regardless of the stored data. {@link TestReplica} measures
+ * the work of each entry.
+ */
 @Tag("slow")
 class BoundedWorkTest {
     private static final Command AGGREGATE = TestRules.set("rules: [{match: '{job=\"sum\"}', aggregate: true}]");

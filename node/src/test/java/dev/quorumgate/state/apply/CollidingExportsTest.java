@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: if the gauge {@code batch.count} and the histogram {@code batch} are exported together, the answer names the one that is not stored. */
+/**
+ * Tests that when the gauge {@code batch.count} and the histogram {@code batch} are exported together, the response
+ * names the rejected metric.
+ */
 class CollidingExportsTest {
     private static final ExportMetricsServiceRequest BOTH = TestExports.ofProcess(
             "p",
@@ -32,7 +35,10 @@ class CollidingExportsTest {
         assertThat(Samples.scraped(node.latest(), new ScrapeCache(0))).containsEntry(COUNT, 2.0);
     }
 
-    /** The gauge gives the stored metric a type while the histogram is being checked against it. */
+    /**
+     * Covers the case where the exported gauge assigns a type to the stored metric while the histogram is being checked
+     * for name collisions.
+     */
     @Test
     void anUntypedMetricThatWasThereBeforeKeepsItsName() throws IOException {
         node.replica.run(TestRules.put(TestPushes.key("etl"), "batch_count 1\n"));

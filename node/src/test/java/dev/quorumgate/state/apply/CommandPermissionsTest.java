@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: the state machine itself denies each write to another team's group. The HTTP checks usually come first, but may
- * use outdated rules.
+ * Tests that the state machine denies every write to another team's group. The HTTP permission checks usually come
+ * first, but may use outdated rules.
  */
 class CommandPermissionsTest {
     private static final GroupingKey OWN = TestPushes.key("etl");

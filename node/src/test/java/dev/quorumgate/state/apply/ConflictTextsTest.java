@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The messages of conflicts: the text of the Pushgateway, then the types or the series, and the other group. */
+/**
+ * Tests the error messages for conflicting pushes. Each starts with the Pushgateway's message, followed by the
+ * conflicting types or series and the group that holds them.
+ */
 class ConflictTextsTest {
     private static final GroupingKey OTHER = key("other", "zone", "eu");
 

@@ -20,7 +20,10 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a repeated batch or key is added once, also after a restart, and the memory for that is limited. */
+/**
+ * Tests that a retried batch, or a push with a repeated idempotency key, is applied only once, even after a restart,
+ * and that the deduplication state is bounded.
+ */
 class ExactlyOnceTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final Command ADD = TestRules.put(KEY, "# TYPE c counter\nc 1\n");

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: each observation of each process is in the totals once, also after a deletion and its undo, or its loss is reported. */
+/**
+ * Tests that every observation exported over OTLP is either counted exactly once or reported as lost, even after a
+ * deletion and restore.
+ */
 @Tag("slow")
 class ExportsModelTest {
     private static final long SECOND = 1_000_000_000;

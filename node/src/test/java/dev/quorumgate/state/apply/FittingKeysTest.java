@@ -19,7 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Goal: no series contradicts the key of its group, and states of format 7 with such series keep working. */
+/**
+ * Tests that a series' labels never contradict its grouping key, and that state written in log format 7, which allowed
+ * such series, keeps working.
+ */
 class FittingKeysTest {
     private static final GroupingKey JOB = key("b");
     private static final GroupingKey TWIN = key("b", "instance", "");

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} in which the names of hosts decide which gone groups are kept. */
+/**
+ * Scenarios in which host names determine whether the run history of an expired or deleted group (its tombstone) is
+ * kept. {@code RecordFormats} records their logs as compatibility fixtures; they are not regular tests.
+ */
 class GoneScenes {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final String CONTAINER = "0123456789ab";
@@ -147,7 +150,10 @@ class GoneScenes {
         stage.expire();
     }
 
-    /** Ten other groups displace the good one. The bad one goes with it if the good one has made up for it. */
+    /**
+     * Fails a run in one group, succeeds in another, and then evicts the successful group's tombstone with ten other
+     * groups. The failed group's tombstone is also evicted if the success cleared its failure.
+     */
     private void follow(GroupingKey bad, Duration pause, GroupingKey good) {
         stage.run(end(bad, "", 1));
         stage.expire();

@@ -22,8 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: the incremental state machine decides what the naive one decides, its views are consistent whatever was pushed, and
- * replicas agree wherever each restarts. Method: seeded logs over few names and labels; -Dsim.seed=N runs one of them.
+ * Tests that the state machine produces the same outcomes as a reference model, that its state stays consistent after
+ * any push, and that replicas agree regardless of when they restart.
+ *
+ * <p>Uses seeded random logs with few metric names and labels. {@code -Dsim.seed=N} runs a single seed.
  */
 @Tag("slow")
 class GroupsHistoryTest {
@@ -93,7 +95,10 @@ class GroupsHistoryTest {
         assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
     }
 
-    /** The two formats search for duplicate series in different ways, and only the later one can pause or defer commands. Format 9 has another undo. */
+    /**
+     * Compares log formats with and without work limits. They search for duplicate series differently, and only the
+     * later format can pause or defer commands. Format 9 is excluded, because it restores groups differently.
+     */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("fewSeeds")
     void smallEntriesHaveTheSameEffectWhenTheirWorkIsBounded(long seed) {
@@ -131,7 +136,7 @@ class GroupsHistoryTest {
         return times;
     }
 
-    /** By looking at each family of each group. */
+    /** Counts the families that scrapes omit because of conflicts, by visiting every family of every group. */
     private static long withheldIn(StateView groups) {
         AtomicLong withheld = new AtomicLong();
         groups.byName()

@@ -37,7 +37,9 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Entries that reach the limits on their work, so that commands are deferred, paused and refused. */
+/**
+ * Generates log entries that reach the state machine's work limits, so that commands are deferred, paused and rejected.
+ */
 public final class HeavyLog {
     private static final GroupingKey SUM = key("sum");
 
@@ -45,7 +47,7 @@ public final class HeavyLog {
 
     private HeavyLog() {}
 
-    /** Returns entries for this view. The last ones leave work in the backlog. */
+    /** Returns log entries to apply to the given state. The final entries leave unfinished commands in the backlog. */
     public static List<Batch> batches(StateView start) {
         HeavyLog log = new HeavyLog();
         log.replica.expectLargeRequests();
@@ -74,11 +76,11 @@ public final class HeavyLog {
                 .mapToObj(i -> new Command.Request(put(SUM, counter("c", 1)), List.of(), Optional.of(new UUID(0, i))))
                 .toList());
 
-        // An expensive command leaves room only for light ones.
+        // After an expensive command, the entry has budget only for cheap commands.
         replica.entry(List.of(
                 put(SUM, nativeHistogram("n", 45, 10_000)), put(SUM, classicHistogram("h", 100, 12)), addition));
 
-        // Each of these small additions decodes a large total. The steps until the refusal show the limit.
+        // Each small increment decodes a large total. The work counted before the rejection reveals the limit.
         Command.Push expensive = (Command.Push) put(SUM, nativeHistogram("n", 45, 1));
         replica.run(new Command.PushGroups(Collections.nCopies(20, expensive)));
         replica.run(TestRules.set("rules: [{match: '{job=\"sum\"}', aggregate: true}]"));
@@ -114,7 +116,7 @@ public final class HeavyLog {
                     process < 198 ? 1 << 20 : 0);
         }
 
-        // Each point gives a large native total a classic bucket.
+        // Each data point adds a classic bucket to a large native histogram total.
         HistogramDataPoint.Builder[] points = IntStream.range(0, 45)
                 .mapToObj(i -> TestExports.buckets(List.of(1.0), List.of(1))
                         .addAllAttributes(TestExports.attributes("series=s" + i)))
@@ -144,7 +146,7 @@ public final class HeavyLog {
                 "test"));
     }
 
-    /** The number of groups that fit shows their estimated size. */
+    /** Overflows the trash, so that the number of retained groups reveals their estimated size. */
     private void fullTrash() {
         replica.run(TestRules.set("rules: [{match: '{}', aggregate: true, expire_series_after: 1h}]"));
         replica.run(new Command.Expire(

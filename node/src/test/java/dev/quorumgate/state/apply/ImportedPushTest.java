@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a group that comes from another gateway keeps its times, and takes nothing from one that was pushed here since. */
+/** Tests that a group imported from another gateway keeps its timestamps, and never overwrites a newer local push. */
 class ImportedPushTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final long NOW = 1_000_000;

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Pushes with many groups, names, series or buckets. */
+/** Builds test pushes with many groups, metric names, series or buckets. */
 public final class LargePushes {
     private LargePushes() {}
 
-    /** Returns a push to each of these groups, with one small metric. */
+    /** Returns one push with a single gauge for each of {@code count} groups. */
     public static List<Command> groups(int count, IntFunction<GroupingKey> key) {
         return groups(count, key, gauge("m", 1));
     }
@@ -45,7 +45,7 @@ public final class LargePushes {
         return family(name, MetricType.COUNTER, series, "series", value);
     }
 
-    /** Each bucket has one observation. */
+    /** Returns a native histogram family with one observation in each bucket. */
     static PushedFamily nativeHistogram(String name, int series, int buckets) {
         Metric.Builder value = Metric.newBuilder();
         value.getHistogramBuilder()

@@ -21,7 +21,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a request whose work is in proportion to its size is taken, although format 7 has refused it. Any other refusal names its cause. */
+/**
+ * Tests that a request whose cost is proportional to its size is accepted, even if log format 7 rejects it, and that a
+ * disproportionately expensive request is rejected with the cause.
+ */
 @Tag("slow")
 class LargeRequestsTest {
     private static final Command AGGREGATE = TestRules.set("rules: [{match: '{}', aggregate: true}]");

@@ -3,13 +3,13 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.StateView;
 
-/** Lets {@code RecordFormats} see the entries that tests apply. */
+/** Passes the log entries that tests apply to a listener, so that {@code RecordFormats} can record them as fixtures. */
 public final class LogTap {
     private static final Listener NOBODY = (owner, before, batch, after) -> {};
 
     private static volatile Listener listener = NOBODY;
 
-    /** Gets each entry, with the object whose log it belongs to. */
+    /** Receives each applied log entry, together with the object that owns the log. */
     public interface Listener {
         void applied(Object owner, StateView before, Batch batch, StateView after);
     }

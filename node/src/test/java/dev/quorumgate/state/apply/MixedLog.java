@@ -42,7 +42,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Seeded entries with every kind of command. There are few names and labels, chosen so that they are often empty, equal or in conflict. */
+/**
+ * Generates seeded random log entries with every command type. Names and labels come from small sets, so that they are
+ * often empty, equal or conflicting.
+ */
 public final class MixedLog {
     private static final List<String> SELECTORS =
             List.of("{}", "{}", "{job=\"a\"}", "{job=~\"a|b\"}", "{instance=\"\"}", "{instance!=\"\"}", "{env=\"x\"}");
@@ -78,7 +81,7 @@ public final class MixedLog {
     private final Random random;
     private final boolean hasUncheckedPushes;
 
-    /** Whether many grouping keys have the labels of buckets and quantiles. */
+    /** Whether grouping keys often contain the label {@code le} or {@code quantile}. */
     private final boolean hasOddKeys;
 
     private StateView view = StateView.EMPTY;
@@ -90,7 +93,7 @@ public final class MixedLog {
         this.hasOddKeys = oneIn(4);
     }
 
-    /** Returns an entry for this view. */
+    /** Returns a random log entry to apply to the given state. */
     public Batch next(StateView current, int format) {
         view = current;
         long index = view.position().appliedIndex() + 1;

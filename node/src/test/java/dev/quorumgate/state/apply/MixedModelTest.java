@@ -35,10 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: no mix of commands stops a node, lets replicas differ, or hides an acknowledged value.
+ * Tests that no mix of commands crashes a node, makes replicas diverge, or hides an acknowledged value.
  *
- * <p>Method: two replicas apply a {@link MixedLog}, and one of them is loaded anew after each entry.
- * {@code -Dmixed.seeds=N} runs the seeds below N, and {@code -Dmixed.first=N} skips them.
+ * <p>Two replicas apply a {@link MixedLog}, and one of them is reloaded after each entry. {@code -Dmixed.seeds=N} runs
+ * the seeds below N, and {@code -Dmixed.first=N} skips them.
  */
 class MixedModelTest {
     private static final int ENTRIES = 250;
@@ -84,7 +84,10 @@ class MixedModelTest {
         assertThat(Views.dump(throughStore(running, directory))).isEqualTo(Views.dump(running));
     }
 
-    /** Unchecked pushes may hide each other. */
+    /**
+     * Does not require every value in the scrape, because pushes that skip the consistency check may hide each other's
+     * series.
+     */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void uncheckedCommandsKeepTheReplicasEqualAndTheScrapeValid(long seed) throws IOException {
@@ -143,7 +146,10 @@ class MixedModelTest {
         }
     }
 
-    /** An import brings old values. Unless they are totals, an undo replaces them with those of a newer push. */
+    /**
+     * Returns the series that a restore replaced with values from a newer push. This happens to old imported values,
+     * unless they are totals.
+     */
     private Set<String> replacedByNewerPushes(StateView before) throws IOException {
         List<GroupFamily> replaced = new ArrayList<>();
         before.byKey().forEachEntry((key, group) -> {
@@ -173,7 +179,7 @@ class MixedModelTest {
         }
     }
 
-    /** The scrapes before and after one command. */
+    /** The scraped samples before and after a command, with assertions on their difference. */
     private record Effect(Rules rules, Map<String, Double> before, Map<String, Double> after) {
         void assertIsThatOf(Command command, Outcome outcome) throws IOException {
             if (command instanceof Command.Request request) {
@@ -220,7 +226,7 @@ class MixedModelTest {
                             assertThat(after.get(series))
                                     .as("%s of %s", series, push)
                                     .isNotNull();
-                            // A new bound begins with the earlier observations below it.
+                            // A new bucket starts with the earlier observations below its bound.
                             boolean isNewBound = series.contains("_bucket") && !before.containsKey(series);
                             if (sum.isEmpty() || (counts && isAlone && !isNewBound && !hasBegunAgain(series, value))) {
                                 assertThat(after.get(series))
@@ -237,7 +243,10 @@ class MixedModelTest {
             }
         }
 
-        /** The end of its native buckets resets a total. {@code ChangingBucketsTest} checks when. */
+        /**
+         * Returns whether a histogram total appears to have been reset, as happens when its native buckets are dropped.
+         * {@code ChangingBucketsTest} covers the timing.
+         */
         private boolean hasBegunAgain(String series, double pushed) {
             return series.startsWith("batch") && Objects.equals(after.get(series), pushed);
         }
@@ -256,14 +265,14 @@ class MixedModelTest {
                 exported.addAll(totals);
             }
             assertUnchangedExcept(exported);
-            if (export.id() == 0) { // otherwise it may be a repetition
+            if (export.id() == 0) { // otherwise it may be a retry
                 assertThat(incomplete)
                         .as("missing metrics of %s in %s", exported, after)
                         .isLessThanOrEqualTo(refusedPoints);
             }
         }
 
-        /** {@code ExportsModelTest} checks what an undo adds. */
+        /** Asserts that a restore decreased no total. {@code ExportsModelTest} checks the exact amounts. */
         private void assertNoTotalHasFallen() {
             before.forEach((series, value) -> {
                 if (series.contains("_total") || series.contains("_count")) {
@@ -274,7 +283,7 @@ class MixedModelTest {
 
         private void assertUnchangedExcept(Set<String> changed) {
             before.forEach((series, value) -> {
-                // A histogram also changes the buckets that only its total has.
+                // An exported histogram also changes buckets that exist only in the stored total.
                 String count = series.replaceFirst("_bucket(.*),le=\"[^\"]*\"", "_count$1");
                 if (!series.startsWith("push_") && !changed.contains(series) && !changed.contains(count)) {
                     assertThat(after.get(series)).as("untouched %s", series).isEqualTo(value);

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simplest possible gateway, for logs without unchecked pushes. Like the Pushgateway, it compares each push with
- * everything that is stored.
+ * A minimal reference model of the state machine, for logs in which every push is checked for consistency. Like the
+ * Pushgateway, it compares each push with all stored metrics.
  */
 final class NaiveGateway implements Command.Cases<String> {
     private static final class NaiveGroup {
@@ -45,12 +45,16 @@ final class NaiveGateway implements Command.Cases<String> {
     private Map<GroupingKey, NaiveGroup> groups = new TreeMap<>();
     private long time;
 
-    /** @param untypedFits whether untyped families fit others of plain types */
+    /**
+     * Creates an empty model.
+     *
+     * @param untypedFits true if untyped families are compatible with counters and gauges
+     */
     NaiveGateway(boolean untypedFits) {
         this.untypedFits = untypedFits;
     }
 
-    /** What becomes of each command, in the words of {@link #describe}. */
+    /** Applies a batch and returns each command's outcome in the format of {@link #describe}. */
     List<String> apply(Batch batch) {
         time = Math.max(time, batch.proposedAtNanos());
         List<String> outcomes = new ArrayList<>();
@@ -60,7 +64,7 @@ final class NaiveGateway implements Command.Cases<String> {
         return outcomes;
     }
 
-    /** An outcome without the texts that only people read. */
+    /** Formats an outcome for comparison, omitting its human-readable messages. */
     static String describe(Outcome outcome) {
         if (outcome instanceof Outcome.Accepted accepted) {
             Hint hint = accepted.hint().orElse(null);
@@ -196,7 +200,10 @@ final class NaiveGateway implements Command.Cases<String> {
                 .sum();
     }
 
-    /** As {@link Views#exposedSeries}, with the times of the groups. */
+    /**
+     * Returns the series in the format of {@link Views#exposedSeries}, including each group's push time and failure
+     * time gauges.
+     */
     List<String> exposedSeries() {
         List<String> series = new ArrayList<>();
         allFamilies(groups).forEach((name, families) -> {

@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The rules as the manual describes them, for a {@link RandomRuleLog}. Each group has its own age, and everything is counted anew each time. */
+/**
+ * A reference model of the rules as the manual describes them, for entries from {@link RandomRuleLog}. It tracks each
+ * group's age separately, and recomputes limit usage on every write.
+ */
 final class NaiveRules {
     private static final long STEP = TimeUnit.SECONDS.toNanos(1);
 
@@ -41,7 +44,7 @@ final class NaiveRules {
     private Rules rules = Rules.NONE;
     private long time;
 
-    /** Returns the cause of a refusal, or "ok". */
+    /** Applies a single-command batch and returns the rejection cause, or "ok". */
     String apply(Batch batch, long clockNanos) {
         time = Math.max(time, batch.proposedAtNanos());
         Command command = batch.commands().get(0);
@@ -194,7 +197,7 @@ final class NaiveRules {
                         .toList();
     }
 
-    /** Returns the groups that a user may scrape; all of them for an empty name. */
+    /** Returns the groups that a user may scrape, or all groups if the user name is empty. */
     List<String> seenBy(String user) {
         return groups.entrySet().stream()
                 .filter(each -> may(user, Permission.SCRAPE, each.getKey()))

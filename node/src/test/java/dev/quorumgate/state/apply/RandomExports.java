@@ -45,8 +45,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes that export a counter and two histograms, over a network that loses, delays and repeats requests. Meanwhile an operator deletes
- * groups and series, and undoes that. A naive model lists the observations that must be in the totals, each once.
+ * Simulates processes that export a counter and two histograms over a network that drops, delays and duplicates
+ * requests, while an operator deletes and restores groups and series. A reference model lists the observations that the
+ * totals must contain exactly once.
  */
 public final class RandomExports {
     private static final List<Double> BOUNDS = List.of(0.0, 10.0, 1000.0);
@@ -75,7 +76,9 @@ public final class RandomExports {
         final List<Double> bounds;
         final List<Integer> observations = new ArrayList<>();
 
-        /** The number of observations that were exported, if it sends deltas. Otherwise those that have arrived. */
+        /**
+         * The number of observations exported so far (delta temporality) or delivered so far (cumulative temporality).
+         */
         int done;
 
         long lastTime;
@@ -99,7 +102,11 @@ public final class RandomExports {
 
     private record Deleted(String job, long id, long timeNanos, List<Integer> observations) {}
 
-    /** @param isTight whether the cluster has room for only a few senders */
+    /**
+     * Creates a simulation.
+     *
+     * @param isTight true to limit the sender memory to a few senders
+     */
     public RandomExports(long seed, boolean isTight) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.isTight = isTight;
@@ -126,7 +133,7 @@ public final class RandomExports {
             case 1 -> fork();
             case 2 -> node.replica.restart();
             case 3, 4 -> {
-                // The cluster recognizes a repeated delta only while it remembers it.
+                // The cluster detects a retried delta export only until its record is evicted.
                 Stream.ofNullable(network.isEmpty() ? null : pick(network))
                         .filter(late -> !(isTight && late.program.isDelta && late.hasArrived.get()))
                         .forEach(this::deliver);
@@ -158,7 +165,7 @@ public final class RandomExports {
         countedBy(job).clear();
     }
 
-    /** Deletions of series are undone in any order. */
+    /** Restores the job's deleted group if there is one, and otherwise undoes a random series deletion. */
     private void undo(String job) {
         GroupingKey key = GroupingKey.ofJob(job);
         Deleted deleted = deletedGroups.remove(job);
@@ -185,7 +192,10 @@ public final class RandomExports {
         return Objects.requireNonNull(counted.get(job));
     }
 
-    /** The truth can be known if the child names its parent, and the cluster has the parent's value at the fork. */
+    /**
+     * Forks a process whose observations have all been delivered, or starts a new process if there is none. Totals are
+     * exact only if the child names its parent and the cluster has the parent's value at the fork.
+     */
     private void fork() {
         Program parent = programs.stream()
                 .filter(each -> each.canFork && each.done > 0 && each.done == each.observations.size())
@@ -215,7 +225,7 @@ public final class RandomExports {
                 from,
                 program.observations.size(),
                 request(resource(
-                        // A collector adds an attribute now and then.
+                        // A collector sometimes adds an attribute.
                         program.resource + (random.nextBoolean() ? " k8s.pod.name=p" : ""),
                         counter(
                                 "c",

@@ -25,7 +25,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Seeded logs over few names and few labels, so that pushes meet each other in every way. */
+/**
+ * Generates seeded random logs with few metric names and labels, so that pushes overlap and conflict in every possible
+ * way.
+ */
 public final class RandomLog {
     private static final List<String> NAMES =
             List.of("x", "x_count", "x_sum", "x_bucket", "y", "y_count", "push_time_seconds", "z");
@@ -37,10 +40,16 @@ public final class RandomLog {
     private final int uncheckedPercent;
     private final boolean untypedFits;
 
-    /** Whether some pushes are large. Their groups are stored in another way, and their duplicates are found in another way. */
+    /**
+     * Whether some pushes are large. Large groups use a different storage layout and a different duplicate series
+     * search.
+     */
     private final boolean hasLargePushes;
 
-    /** With an odd seed, the pushes of the log let untyped families fit others. */
+    /**
+     * Creates a generator. An odd seed selects a log format in which untyped families are compatible with counters and
+     * gauges.
+     */
     public RandomLog(long seed, int uncheckedPercent) {
         this.random = new Random(seed);
         this.uncheckedPercent = uncheckedPercent;
@@ -64,7 +73,10 @@ public final class RandomLog {
         return batches;
     }
 
-    /** The same in the current format: with restores, a small trash, and seconds to days between the entries. */
+    /**
+     * Returns random entries in log format {@code HISTORY}, with restores, a small trash, and gaps of seconds to hours
+     * between entries.
+     */
     public List<Batch> batchesWithHistory(int count) {
         List<Batch> batches = new ArrayList<>();
         long time = 0;
@@ -122,7 +134,7 @@ public final class RandomLog {
                 families.values().toArray(PushedFamily[]::new));
     }
 
-    /** Often none, otherwise near what such a log stores. */
+    /** Returns either no cardinality limits, or limits close to the amount that a random log stores. */
     private StoreLimits limits() {
         return switch (random.nextInt(6)) {
             case 0 -> new StoreLimits(3 + random.nextInt(8), StoreLimits.NONE);

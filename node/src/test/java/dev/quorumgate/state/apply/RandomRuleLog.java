@@ -20,7 +20,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Seeded logs with changing rules, several users, retries, and a clock that jumps. Each entry has one command. */
+/**
+ * Generates seeded random logs with rule changes, several users, retries and clock jumps. Each entry has one command.
+ */
 public final class RandomRuleLog {
     static final List<String> USERS = List.of("ann", "bob", "eve");
 

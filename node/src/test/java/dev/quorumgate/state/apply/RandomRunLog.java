@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Seeded logs with pings, refusals and the rules for jobs, between pushes, deletions and expiry. */
+/**
+ * Generates seeded random logs that mix pings, refused pushes and job monitoring rules with pushes, deletions and
+ * expiry.
+ */
 public final class RandomRunLog {
     private static final List<String> SETTINGS = List.of(
             "failed_when: 'c > 1'",

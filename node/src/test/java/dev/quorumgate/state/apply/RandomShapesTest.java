@@ -39,8 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: whatever shapes of data are stored, every kind of command works with bounded entries, and a replica that loads a snapshot pauses, defers
- * and refuses at the same places. Method: seeded shapes and commands in a {@link TestReplica}; -Dsim.seeds=N runs more of them.
+ * Tests that every command type stays within the per-entry work limit for any distribution of stored data, and that a
+ * replica loaded from a snapshot pauses, defers and rejects the same commands.
+ *
+ * <p>Applies seeded random data and commands to a {@link TestReplica}. {@code -Dsim.seeds=N} runs more seeds.
  */
 @Tag("slow")
 class RandomShapesTest {
@@ -87,7 +89,7 @@ class RandomShapesTest {
         replica.store(List.of(TestPushes.put(key("huge"), names("n", 1 + random.nextInt(5000)))));
         replica.store(List.of(
                 TestPushes.put(key("sum"), nativeHistogram("h", 1 + random.nextInt(45), 10_000), counter("c", 5000))));
-        // Unchecked, and with one series in several groups.
+        // Skips the consistency check, to store the same series in several groups.
         PushedFamily shared = TestPushes.family("f1", MetricType.GAUGE, TestPushes.metric(1));
         replica.store(IntStream.range(0, 300)
                 .mapToObj(i -> TestPushes.putUnchecked(
@@ -140,7 +142,7 @@ class RandomShapesTest {
                         assertThat(replica.view().rules().isDue(group)).isFalse());
     }
 
-    /** Some of these are refused or deferred. */
+    /** Applies many pushes in one log entry, so that some are rejected or deferred. */
     private void pushAtOnce() {
         Command.Push addition = (Command.Push) TestPushes.put(key("sum"), nativeHistogram("h", 45, 1), counter("c", 1));
         List<Command> commands = new ArrayList<>(groups(200, i -> key(job(), "instance", "i" + i), gauge("f0", 50)));
@@ -162,7 +164,10 @@ class RandomShapesTest {
         assertThat(outcome.reason()).doesNotContain("so much work");
     }
 
-    /** The snapshot is taken while there is a backlog. A loaded store has other trees and arrays, on which no count may depend. */
+    /**
+     * Asserts that replay reaches the same state from a snapshot taken while a command is unfinished. Loaded state has
+     * a different tree and array layout, which must not affect the work count.
+     */
     private void assertReplayFromSnapshot(Path directory) throws IOException {
         StateView view = StateView.EMPTY;
         boolean isLoaded = false;

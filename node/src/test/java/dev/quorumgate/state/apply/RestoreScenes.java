@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} in which data comes back from the trash, a backup or another gateway. */
+/**
+ * Scenarios that restore data from the trash, a backup or another gateway. {@code RecordFormats} records their logs as
+ * compatibility fixtures; they are not regular tests.
+ */
 class RestoreScenes {
     private static final GroupingKey JOB = key("etl");
 

@@ -17,7 +17,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: expiry, limits, access and sums agree with a naive model, wherever a replica restarts. */
+/**
+ * Tests that expiry, limits, access control and aggregation match a reference model, regardless of when a replica
+ * restarts.
+ */
 @Tag("slow")
 class RulesModelTest {
     @Test

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} at the limits of pings, conditions and ledgers. */
+/**
+ * Boundary scenarios for pings, failure conditions and run counters. {@code RecordFormats} records their logs as
+ * compatibility fixtures; they are not regular tests.
+ */
 class RunScenes {
     private static final GroupingKey JOB = key("etl");
     private static final ScheduleSpec HOURLY = ScheduleSpec.every(Duration.ofHours(1));
@@ -83,14 +86,16 @@ class RunScenes {
         stage.export("etl", 1);
     }
 
-    /** The text of the warning is part of the state hash. */
+    /** Records the warning for an overlong grouping key, because its message is part of the state hash. */
     @AroundTheLimit
     void settingsHaveLongLabels(int off) {
         int rest = 1300 - key("etl", "path", "").encoded().length;
         stage.run(describe(key("etl", "path", "x".repeat(rest + off)), HOURLY));
     }
 
-    /** The text of the warning is part of the state hash. */
+    /**
+     * Records the warning for settings that would affect another team, because its message is part of the state hash.
+     */
     @Test
     void settingsWouldApplyToAnotherTeam() {
         stage.run(
@@ -100,7 +105,9 @@ class RunScenes {
                 new Command.Request(describe(key("etl", "team", "a"), HOURLY), List.of("a"), Optional.empty()));
     }
 
-    /** Format 7 answers each question about runs differently. */
+    /**
+     * Records the same runs in log format 7 and in the newest format, because the two formats track runs differently.
+     */
     @ParameterizedTest
     @ValueSource(ints = {LogFormat.BOUNDED_WORK, LogFormat.NEWEST})
     void aJobRunsInAFormat(int format) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a node that has restarted goes on like one that has not, and agrees with it on all jobs. */
+/** Tests that a restarted replica has the same state and job statuses as a replica that kept running. */
 @Tag("slow")
 class RunsModelTest {
     @ParameterizedTest(name = "seed {0}")

@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
-/** The samples of a text exposition, as a map from the name and the labels to the value. */
+/** Renders metrics in the text format, and parses the output into a map from series (name and labels) to value. */
 final class Samples {
     private Samples() {}
 
-    /** Returns what a scraper gets. It fails the test if a series is there twice. */
+    /** Returns the samples of a scrape of the given state. Fails the test if a series occurs twice. */
     static Map<String, Double> scraped(StateView view, ScrapeCache cache) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         new Scrape(view, List.of(), ExpositionFormat.negotiate(""), cache).write(Compression.IDENTITY, text);
@@ -38,7 +38,7 @@ final class Samples {
         return samples;
     }
 
-    /** Returns the samples of a family. Those to which {@code relabel} gives the same labels are added up. */
+    /** Returns the samples of a family, summing the series that {@code relabel} maps to the same labels. */
     static Map<String, Double> of(MetricFamily family, UnaryOperator<String> relabel) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         GroupTextWriter.write(
@@ -60,7 +60,10 @@ final class Samples {
                 });
     }
 
-    /** The label {@code le} comes last only in a histogram. The values in these tests have no commas. */
+    /**
+     * Sorts the labels of a series, because {@code le} is written last only in histograms. Assumes that label values
+     * contain no commas.
+     */
     private static String sorted(String series) {
         int brace = series.indexOf('{');
         String[] labels = series.substring(brace + 1, series.length() - 1).split(",", -1);

@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: single series change, expire and return without touching the others, however many those are. */
+/**
+ * Tests that individual series are updated, expired and restored without touching the rest of their group, however
+ * large it is.
+ */
 class SingleSeriesTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final int MANY = 100_000;

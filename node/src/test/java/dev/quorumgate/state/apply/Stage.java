@@ -17,19 +17,21 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A {@link TestReplica} with short forms of the commands in recorded scenes. */
+/**
+ * Wraps a {@link TestReplica} with shorthand commands for the scenarios that are recorded as compatibility fixtures.
+ */
 final class Stage {
     static final String EXPIRES = "expire_after: 1s, keep_push_time: 0s";
 
     final ExportReplica exports = new ExportReplica(16 << 20);
     final TestReplica replica = exports.replica;
 
-    /** @param settings of a rule for all groups */
+    /** Replaces the rules with a single rule that applies the given YAML settings to all groups. */
     void rule(String settings) {
         run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
     }
 
-    /** Applies each command in entries of its own. */
+    /** Applies the commands one at a time, in separate log entries. */
     void run(Command... commands) {
         Stream.of(commands).forEach(replica::run);
     }
@@ -39,12 +41,12 @@ final class Stage {
         run(commands);
     }
 
-    /** Applies many commands in few entries. */
+    /** Applies {@code count} generated commands, batched into as few log entries as possible. */
     void times(int count, IntFunction<Command> command) {
         replica.store(IntStream.range(0, count).mapToObj(command).toList());
     }
 
-    /** Advances the expiry clock until all groups under {@link #EXPIRES} are due. */
+    /** Advances the expiry clock until all groups with the {@link #EXPIRES} rule settings have expired. */
     void expire() {
         List<GroupingKey> keys = new ArrayList<>();
         replica.view().byKey().forEachEntry((key, group) -> keys.add(key));
@@ -53,7 +55,7 @@ final class Stage {
         }
     }
 
-    /** Exports a counter from a process with its own start. */
+    /** Exports a counter over OTLP. Each process number has a distinct start time. */
     void export(String job, int process) {
         exports.export(TestExports.request(TestExports.resource(
                 "service.name=" + job + " service.instance.id=p" + process,
@@ -71,7 +73,7 @@ final class Stage {
         return ping(key, Command.Signal.EXIT, exitCode, id, JobSettings.NONE);
     }
 
-    /** Returns a ping with each kind of setting. */
+    /** Returns a successful exit ping that sets the given schedule and other job settings. */
     static Command describe(GroupingKey key, ScheduleSpec timing) {
         return ping(
                 key,

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** No test: the scene after which {@code RecordFormats} keeps the store. It leaves each kind of state about runs and senders. */
+/**
+ * The scenario whose resulting store {@code RecordFormats} saves as a compatibility fixture. It creates every kind of
+ * run and sender state, and is not a regular test.
+ */
 class StoreScene {
     private final Stage stage = new Stage();
 

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} in which names and sizes decide how pushes are added up. */
+/**
+ * Scenarios in which metric names and value magnitudes determine how pushes are aggregated. {@code RecordFormats}
+ * records their logs as compatibility fixtures; they are not regular tests.
+ */
 class SumScenes {
     private static final GroupingKey JOB = key("etl");
 

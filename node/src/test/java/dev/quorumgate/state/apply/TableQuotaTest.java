@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the replicated tables stay within the quota that the leader states, and shrink to it in entries of bounded work. */
+/**
+ * Tests that the trash, sender and idempotency key tables stay within the quota set by the leader, and shrink to a
+ * lower quota with bounded work per log entry.
+ */
 @Tag("slow")
 class TableQuotaTest {
     private static final int ROWS = 3000;

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} in which the tables beside the groups forget rows. */
+/**
+ * Scenarios that evict rows from the trash and from the tables of idempotency keys, refused pushes and senders.
+ * {@code RecordFormats} records their logs as compatibility fixtures; they are not regular tests.
+ */
 class TableScenes {
     private static final GroupingKey JOB = key("etl");
     private static final Duration DAY = Duration.ofDays(1);

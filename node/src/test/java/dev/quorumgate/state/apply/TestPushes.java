@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Short forms of what tests push. */
+/** Factory methods for the grouping keys, metrics and push commands used in tests. */
 public final class TestPushes {
     private TestPushes() {}
 
-    /** A key from names and values in turn; the first value is the job's. */
+    /** Returns a grouping key with the given job and additional labels, passed as alternating names and values. */
     public static GroupingKey key(String job, String... labels) {
         Map<String, String> all = new TreeMap<>(Map.of("job", job));
         for (int i = 0; i < labels.length; i += 2) {
@@ -39,7 +39,7 @@ public final class TestPushes {
                 new FamilyMetadata(name, MetricType.GAUGE, Optional.of(help), Optional.empty()), List.of(metrics));
     }
 
-    /** A metric with labels from names and values in turn. */
+    /** Returns a metric with the given labels, passed as alternating names and values. */
     public static PushedMetric metric(int value, String... labels) {
         List<Label> pairs = new ArrayList<>();
         for (int i = 0; i < labels.length; i += 2) {
@@ -60,7 +60,7 @@ public final class TestPushes {
         return command(key, Command.Scope.GROUP, PushRules.UNCHECKED, "test", families);
     }
 
-    /** A push that is not too large. */
+    /** Builds the command for a push, which must be within the push size limits. */
     public static Command command(
             GroupingKey key, Command.Scope scope, PushRules rules, String source, PushedFamily... families) {
         try {

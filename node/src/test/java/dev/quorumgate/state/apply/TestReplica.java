@@ -21,13 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A state machine that is fed as a node would feed it. It fails the test if one entry does too much work. Work is counted in two ways: as the state
- * machine counts it, and by the memory that the entry allocates, which also shows work that the state machine has forgotten to count.
+ * Applies commands to an in-memory state machine as a node would, and fails the test if a log entry does too much work.
+ *
+ * <p>Work is measured both by the state machine's count and by the memory that the entry allocates, which reveals work
+ * that the count misses.
  */
 public final class TestReplica {
     public static final long START_NANOS = Duration.ofDays(10_000).toNanos();
 
-    /** A slice, a large command, and light commands after it. */
+    /** The work limit per log entry: the entry's initial budget, one large command, and the cheap commands after it. */
     private static final long STEPS_MAX = 1_900_000;
 
     private static final long ALLOCATED_BYTES_PER_STEP = 200;
@@ -50,7 +52,7 @@ public final class TestReplica {
     private long steps;
     private Consumer<Command> beforeLaterStep = step -> {};
 
-    /** Returns the view with these pushes, which may be more than one entry admits. */
+    /** Returns the state after the given pushes, which may need several log entries. */
     public static StateView viewWith(List<? extends Command> pushes) {
         TestReplica replica = new TestReplica();
         replica.timeNanos = 1;
@@ -62,12 +64,12 @@ public final class TestReplica {
         return view;
     }
 
-    /** Returns all entries so far. */
+    /** Returns all log entries applied so far. */
     public List<Batch> log() {
         return log;
     }
 
-    /** Returns the work since the previous call. */
+    /** Returns the work units counted since the previous call. */
     long takeSteps() {
         long taken = steps;
         steps = 0;
@@ -82,7 +84,7 @@ public final class TestReplica {
         format = next;
     }
 
-    /** Admits the work of requests of many megabytes. */
+    /** Raises the per-entry work limit to allow requests of many megabytes. */
     void expectLargeRequests() {
         stepsMax = 10 * STEPS_MAX;
     }
@@ -95,12 +97,12 @@ public final class TestReplica {
         quota = next;
     }
 
-    /** Sets something that happens between the steps of a command. */
+    /** Sets an action to run between the log entries of a multi-entry command. */
     void betweenSteps(Consumer<Command> action) {
         beforeLaterStep = action;
     }
 
-    /** Continues with the view that a node would load from a snapshot. */
+    /** Simulates a restart by rebuilding the state as a node would load it from a snapshot. */
     public void restart() {
         view = Views.restored(view);
     }
@@ -109,7 +111,7 @@ public final class TestReplica {
         view = loaded;
     }
 
-    /** Carries out a command with all its steps. */
+    /** Runs a command to completion, using as many log entries as it needs. */
     public Outcome run(Command command) {
         return MultiEntryCommandRunner.run(command, this::append, step -> {
                     beforeLaterStep.accept(step);
@@ -118,7 +120,7 @@ public final class TestReplica {
                 .join();
     }
 
-    /** Applies commands that must be accepted, in as few entries as the state machine admits. */
+    /** Applies commands in as few log entries as the work limits allow, and asserts that all are accepted. */
     public void store(List<? extends Command> commands) {
         for (int i = 0; i < commands.size(); i += 500) {
             List<Command> waiting = List.copyOf(commands.subList(i, Math.min(i + 500, commands.size())));
@@ -138,14 +140,14 @@ public final class TestReplica {
         }
     }
 
-    /** Does what the leader does when no node resumes a command. */
+    /** Completes all paused commands, as the leader does when no node resumes them. */
     public void workOffBacklog() {
         BacklogResumer watch = new BacklogResumer(this::view, this::append, () -> true, () -> quota);
         watch.run();
         watch.run();
     }
 
-    /** Applies one entry. */
+    /** Applies the commands as a single log entry, and returns their outcomes. */
     public List<Outcome> entry(List<Command> commands) {
         Batch batch = new Batch(
                 view.position().appliedIndex() + 1,

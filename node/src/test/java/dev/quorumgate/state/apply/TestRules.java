@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Rules and pushes from their texts. */
+/** Builds test commands from rules in YAML and from metrics in the text format. */
 public final class TestRules {
     private TestRules() {}
 

@@ -27,13 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: totals equal those of a naive model through everything that can happen to them. Method: seeded histories, with a real store and codec. */
+/**
+ * Tests that totals match a reference model across pushes, deletions, restores, expiry and restarts. Uses seeded random
+ * operations with a real store and codec.
+ */
 @Tag("slow")
 class TotalsModelTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final int EXPIRY_SECONDS = 10;
 
-    /** The values of the samples of one series, by their texts. */
+    /** The expected sample values of one series, keyed by sample name and labels. */
     private record Total(Map<String, Long> samples, long pushedAt) {
         Total plus(Total later) {
             Map<String, Long> sum = new TreeMap<>(samples);

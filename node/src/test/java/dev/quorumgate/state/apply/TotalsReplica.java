@@ -18,20 +18,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A {@link TestReplica} with the tasks of a leader, whose pushes and series are texts. */
+/**
+ * Wraps a {@link TestReplica} with the leader's background tasks, such as expiry. Pushes and samples are strings in the
+ * text format.
+ */
 final class TotalsReplica {
     final TestReplica replica = new TestReplica();
 
     private long nanoTime;
     private final Expirer expirer = new Expirer(replica::view, this::append, () -> true, () -> nanoTime);
 
-    /** @param settings of a rule for all groups */
+    /** Replaces the rules with a single rule that applies the given YAML settings to all groups. */
     void rule(String settings) {
         replica.run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
         expirer.run();
     }
 
-    /** Returns a POST. In its text, a semicolon ends a line. */
+    /** Returns a POST command for a text format body in which semicolons separate the lines. */
     static Command.Push post(GroupingKey key, String text) {
         Command.Push put = (Command.Push) TestRules.put(key, text.replace(';', '\n') + "\n");
         return new Command.Push(
@@ -42,7 +45,7 @@ final class TotalsReplica {
         return replica.run(post(key, text));
     }
 
-    /** Lets the leader work for this number of seconds. */
+    /** Advances the clock, running the leader's expiry task once per second. */
     void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             nanoTime += Duration.ofSeconds(1).toNanos();
@@ -55,7 +58,10 @@ final class TotalsReplica {
         new EmptyLabelMerger(replica::view, this::append, () -> true).run();
     }
 
-    /** Deletes the series of a metric whose labels contain a text; the whole metric if that is empty. */
+    /**
+     * Deletes a metric's series whose formatted labels contain {@code labels}, or the whole metric if {@code labels} is
+     * empty.
+     */
     Outcome.SeriesChanged delete(GroupingKey key, String name, String labels) {
         SeriesChangeBuilder choice = new SeriesChangeBuilder(key);
         MetricFamily family = replica.view().family(key, name).orElseThrow().family();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a push to an aggregated group gives the right totals, or is refused with the reason. */
+/** Tests that a push to an aggregated group either produces the correct totals or is rejected with a reason. */
 class TotalsTest {
     private static final GroupingKey KEY = TestPushes.key("a");
 

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: deleted groups come back as they were, never harm newer data, and stay within their time and room. */
+/**
+ * Tests that deleted groups are restored unchanged and never overwrite newer data, and that the trash respects its
+ * retention period and size limit.
+ */
 class TrashTest {
     private static final GroupingKey A = key("a");
     private static final GroupingKey B = key("b");
@@ -197,7 +200,6 @@ class TrashTest {
         return (Outcome.Restored) apply(new Command.Restore(List.of(keys), true, StoreLimits.UNLIMITED));
     }
 
-    /** Applies commands a second apart, and returns the last outcome. */
     private CompletableFuture<Outcome> append(Command command) {
         return CompletableFuture.completedFuture(apply(command));
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: an error shows where the mistake is and what to do. Method: bodies with common mistakes, and the text after the
- * first line, which {@link TextParserTest} covers.
+ * Tests that a parse error shows its position and suggests a fix, using bodies with common errors.
+ * {@link TextParserTest} covers the first line of each message.
  */
 class ExplanationsTest {
     static Stream<Arguments> places() {
@@ -112,7 +112,10 @@ class ExplanationsTest {
                         + (body.length - 11) + " of the decoded body");
     }
 
-    /** The bytes of a body. Characters from U+0080 to U+00FF stand for single bytes, unless there are higher ones. */
+    /**
+     * Returns the parse error message for a body. Characters from U+0080 to U+00FF stand for single bytes, unless the
+     * body contains "é" or a character above U+00FF.
+     */
     private static String refusal(String body) {
         boolean utf8 = body.codePoints().anyMatch(c -> c > 0xFF) || body.contains("é");
         byte[] bytes = body.getBytes(utf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);

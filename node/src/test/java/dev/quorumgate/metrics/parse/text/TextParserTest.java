@@ -19,9 +19,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: text is read as Pushgateway 1.11 reads it. Method: a row or more for each rule of its parser, with answers
- * measured on Pushgateway 1.11.2. Rows with the same number are about the same rule; rows that begin with "we" show
- * where we differ on purpose.
+ * Tests that the text format is parsed as Pushgateway 1.11 parses it.
+ *
+ * <p>Each rule of the Pushgateway's parser has at least one case, with expected results recorded from Pushgateway
+ * 1.11.2. Cases with the same number cover the same rule. The prefix "we" marks an intentional difference.
  */
 class TextParserTest {
     static Stream<Arguments> accepted() {
